@@ -1,42 +1,51 @@
 package io.perigee.server.command;
 
-import io.perigee.client.Admin;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.lowlatency.relay.RelayFault;
 import io.perigee.client.internal.lowlatency.relay.RelaySetup;
+import io.perigee.client.internal.lowlatency.session.SoleBroker;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.CloseHelper;
 
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-
-import static java.util.concurrent.TimeUnit.SECONDS;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Reports a further broker that gets a topic of a relay. A user who has named no source expects all messages of the
- * topics, and the relay reads only one broker. Queries of routes wait, so they have a thread of their own.
+ * topics, and the relay reads only one broker.
  */
 final class OtherSources implements AutoCloseable
 {
-    private static final long INTERVAL_S = 5;
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor((task) ->
-    {
-        final Thread daemon = new Thread(task, "perigee-relay-routes");
-        daemon.setDaemon(true);
-        return daemon;
-    });
+    /** Null if the user has named the source. */
+    private SoleBroker routes;
+    private RelaySetup setup;
+    private Set<String> known;
+    private long pollNs = System.nanoTime();
     private volatile RelayFault fault;
 
-    /** @param known the names of the brokers that may have the topics. */
-    void watch(final PerigeeClient source, final RelaySetup setup, final Set<String> known)
+    /** @param names of the brokers that may have the topics. */
+    void watch(final PerigeeClient source, final RelaySetup relay, final Set<String> names)
     {
-        thread.scheduleWithFixedDelay(() -> check(source, setup, known), INTERVAL_S, INTERVAL_S, SECONDS);
+        routes = new SoleBroker(source.context(), relay.topics().stream().map(RelaySetup.Topic::source).toList());
+        setup = relay;
+        known = names;
     }
 
-    /** Null while no other broker is known to have a topic. */
+    /** Never waits. */
+    void poll()
+    {
+        final long nowNs = System.nanoTime();
+        if (null != routes && nowNs - pollNs >= INTERVAL_NS)
+        {
+            pollNs = nowNs;
+            routes.poll(nowNs);
+            fault = known.containsAll(routes.brokers()) ? null : faultOfOthers();
+        }
+    }
+
+    /** Null while no other broker is known to have a topic. Any thread. */
     RelayFault fault()
     {
         return fault;
@@ -45,32 +54,16 @@ final class OtherSources implements AutoCloseable
     @Override
     public void close()
     {
-        thread.shutdownNow();
+        CloseHelper.close(routes);
     }
 
-    private void check(final PerigeeClient source, final RelaySetup setup, final Set<String> known)
+    private RelayFault faultOfOthers()
     {
-        try (Admin admin = source.admin())
-        {
-            for (final RelaySetup.Topic topic : setup.topics())
-            {
-                for (final BrokerInfo broker : admin.brokers(topic.source()))
-                {
-                    if (!known.contains(broker.name()))
-                    {
-                        fault = new RelayFault(ErrorCode.BROKER_NOT_NAMED, "broker " + broker.name() + " has topic " +
-                            topic.source() + " too, and this relay copies only from " + setup.sourceBroker(),
-                            "Restart it with --broker " + setup.sourceBroker() + ". Unless the other broker has only " +
-                            "copies, start a relay with its own --name for it.", null);
-                        return;
-                    }
-                }
-            }
-            fault = null;
-        }
-        catch (final PerigeeException ignore)
-        {
-            // The relay itself reports a missing topic or NameServer. The last result holds until the next one.
-        }
+        final String other = routes.brokers().stream().filter((name) -> !known.contains(name)).findFirst().orElse("");
+
+        return new RelayFault(ErrorCode.BROKER_NOT_NAMED,
+            "broker " + other + " has topic " + routes.topicAt(other) + " too, and this relay copies only from " +
+            setup.sourceBroker(), "Restart it with --broker " + setup.sourceBroker() + ". Unless the other broker " +
+            "has only copies, start a relay with its own --name for it.", null);
     }
 }

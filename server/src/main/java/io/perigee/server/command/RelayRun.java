@@ -55,6 +55,7 @@ final class RelayRun
             waiter.idle(relay.poll(), relay.isAtRest());
             final RelayFault fault = status.fault();
             final RelayStatus.Role role = status.role();
+            otherSources.poll();
             logOtherSource();
             logNotice();
             if (null != fault && ErrorCode.CONFIGURATION_INVALID == fault.code())

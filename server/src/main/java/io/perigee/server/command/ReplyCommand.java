@@ -9,6 +9,7 @@ import io.perigee.client.internal.shared.reply.Replies;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.message.GainedBrokers;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.print.MessagePrinter;
@@ -37,6 +38,7 @@ final class ReplyCommand implements Callable<Integer>
 {
     private final Terminal terminal;
     private final List<Responder> responders = new ArrayList<>();
+    private final List<String> brokerNames = new ArrayList<>();
 
     @Mixin
     private ClientOptions client;
@@ -70,7 +72,11 @@ final class ReplyCommand implements Callable<Integer>
             try
             {
                 final int exitCode = connect(perigee);
-                return serve(perigee.context().idleStrategy().get()) ? exitCode : ExitCode.INTERRUPTED;
+                try (GainedBrokers gained = new GainedBrokers(perigee.context(), topic, brokerNames,
+                    (broker) -> addResponder(perigee, broker, new SubscriptionReporter(terminal.err(), broker + ": "))))
+                {
+                    return serve(perigee.context().idleStrategy().get(), gained) ? exitCode : ExitCode.INTERRUPTED;
+                }
             }
             catch (final PerigeeException ex)
             {
@@ -116,14 +122,16 @@ final class ReplyCommand implements Callable<Integer>
         final Responder responder =
             perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest().listener(reporter));
         responders.add(responder);
+        brokerNames.add(broker);
         return responder;
     }
 
     /** Returns false if it is interrupted. */
-    private boolean serve(final IdleStrategy idleStrategy)
+    private boolean serve(final IdleStrategy idleStrategy, final GainedBrokers gained)
     {
         while (printer.count() < count || responders.stream().anyMatch((responder) -> responder.pending() > 0))
         {
+            gained.poll();
             int workCount = 0;
             for (final Responder responder : responders)
             {

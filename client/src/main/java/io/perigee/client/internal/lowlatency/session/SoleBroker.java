@@ -84,7 +84,7 @@ public final class SoleBroker implements TopicRoutes.Listener, AutoCloseable
     /** Whether each topic has a route. */
     public boolean hasAllRoutes()
     {
-        return brokersByTopic.size() == topics.size();
+        return brokersByTopic.keySet().containsAll(topics);
     }
 
     /** Names of the brokers that are known to have one of the topics. */
@@ -96,6 +96,13 @@ public final class SoleBroker implements TopicRoutes.Listener, AutoCloseable
     public boolean hasOtherThan(final String broker)
     {
         return brokers.size() > (brokers.contains(broker) ? 1 : 0);
+    }
+
+    /** The first of the topics that one of the {@link #brokers()} has. */
+    public String topicAt(final String broker)
+    {
+        return topics.stream().filter((topic) -> brokersByTopic.getOrDefault(topic, List.of()).contains(broker))
+            .findFirst().orElseThrow();
     }
 
     /** The detail of BROKER_NOT_NAMED for a client at a broker. */
