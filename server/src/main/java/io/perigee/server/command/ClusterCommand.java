@@ -270,7 +270,9 @@ final class ClusterCommand implements Callable<Integer>
     private int list(final PerigeeClient perigee)
     {
         final Map<String, BrokerInfo> registered = new TreeMap<>();
-        BrokerAdmins.registered(perigee, cluster).forEach((broker) -> registered.put(broker.name(), broker));
+        final Map<String, BrokerInfo> away = new TreeMap<>();
+        BrokerAdmins.registered(perigee, cluster)
+            .forEach((broker) -> (broker.isAway() ? away : registered).put(broker.name(), broker));
         final Replicas replicas = new Replicas(perigee);
         final Map<String, Map<BrokerInfo, Admin.Replica>> states = new TreeMap<>();
         final Map<String, RaftGroup> groups = replicas.groups(registered::containsKey);
@@ -311,7 +313,10 @@ final class ClusterCommand implements Callable<Integer>
                     table.add(ofName, registered.get(name), content);
                 }
             });
+            away.values().forEach(table::addAway);
             terminal.out().println(table.text(client.isJson()));
+            terminal.out().flush();
+            away.keySet().forEach((name) -> terminal.err().println(BrokerAdmins.awayText(name)));
             return Math.max(brokers.report(terminal), table.isHealthy() ? ExitCode.OK : ExitCode.PARTIAL);
         }
     }
@@ -355,7 +360,6 @@ final class ClusterCommand implements Callable<Integer>
     {
         return options.request(terminal, "", (brokers) ->
         {
-            BrokerAdmins.checkName(name, brokers.names());
             brokers.request(name, change);
             return options.isJson() ?
                 new JsonText().beginObject().field("broker", name).field("state", state).endObject().toString() :

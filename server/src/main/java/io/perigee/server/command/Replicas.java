@@ -47,6 +47,7 @@ final class Replicas
 
     private final PerigeeClient perigee;
     private final List<BrokerInfo> registered;
+    private final List<String> away;
     /** Of replicas that count as silent, because they refuse a query. */
     private final Set<String> refusals = new TreeSet<>();
     /** The errors of access control among those. */
@@ -58,7 +59,9 @@ final class Replicas
         this.perigee = perigee;
         try (Admin admin = perigee.admin())
         {
-            registered = admin.replicas("");
+            final List<BrokerInfo> all = BrokerAdmins.replicasAndAway(admin);
+            registered = all.stream().filter((replica) -> !replica.isAway()).toList();
+            away = all.stream().filter(BrokerInfo::isAway).map(BrokerInfo::name).toList();
         }
     }
 
@@ -89,7 +92,7 @@ final class Replicas
     /** Query a Raft group that must have a leader. */
     RaftGroup group(final String name)
     {
-        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).distinct().toList());
+        checkName(name);
         final RaftGroup group = groups(name::equals).get(name);
         if (null == group)
         {
@@ -104,11 +107,14 @@ final class Replicas
         return group;
     }
 
-    /** One line for each replica that is silent or not in sync, and for each reason for which sends are refused. */
+    /**
+     * One line for each broker that is away, for each replica that is silent or not in sync, and for each reason for
+     * which sends are refused.
+     */
     List<String> faults()
     {
         final Map<String, RaftGroup> groups = groups((name) -> true);
-        final List<String> faults = new ArrayList<>();
+        final List<String> faults = new ArrayList<>(away.stream().map(BrokerAdmins::awayText).toList());
         for (final String name : registered.stream().map(BrokerInfo::name).distinct().toList())
         {
             final RaftGroup group = groups.get(name);
@@ -177,7 +183,7 @@ final class Replicas
      */
     String promote(final String name, final Integer brokerId, final boolean acceptsLoss, final boolean isJson)
     {
-        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).toList());
+        checkName(name);
         if (registered.stream().anyMatch((replica) -> name.equals(replica.name()) && 0 != replica.memberId()))
         {
             throw new CommandException(ErrorCode.COMMAND_INVALID, name + " is a Raft group, which elects its leader",
@@ -226,7 +232,7 @@ final class Replicas
      */
     Map<BrokerInfo, Long> trim(final String name, final Integer id, final long keptLength)
     {
-        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).distinct().toList());
+        checkName(name);
         final Map<BrokerInfo, Admin.Replica> states = describe(name);
         checkNoneRefused();
         final long position = Math.max(0, states.values().stream().filter(Objects::nonNull)
@@ -263,6 +269,16 @@ final class Replicas
             admin.trimLog(position);
             return position;
         }
+    }
+
+    private void checkName(final String name)
+    {
+        if (away.contains(name))
+        {
+            throw new CommandException(
+                ErrorCode.BROKER_AWAY, "no replica of " + name + " is registered", BrokerAdmins.awayFix(name));
+        }
+        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).distinct().toList());
     }
 
     private Admin.Replica describe(final BrokerInfo replica)

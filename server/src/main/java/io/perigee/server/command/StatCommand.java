@@ -8,6 +8,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.StageLatency;
 import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.machine.NetworkChecks;
 import io.perigee.server.command.print.LatencyTable;
 import io.perigee.server.terminal.CommandException;
@@ -62,7 +63,7 @@ final class StatCommand implements Callable<Integer>
         final List<BrokerInfo> brokers;
         try (PerigeeClient perigee = client.connect(); Admin admin = perigee.admin())
         {
-            brokers = admin.replicas("");
+            brokers = BrokerAdmins.replicasAndAway(admin);
         }
 
         return watch.repeat(terminal, client.isJson(), () -> showAll(brokers));
@@ -111,7 +112,7 @@ final class StatCommand implements Callable<Integer>
         {
             terminal.out().println(json.endArray());
         }
-        if (0 == shown)
+        if (0 == shown && !brokers.get(0).isAway())
         {
             throw new CommandException(
                 ErrorCode.BROKER_UNREACHABLE, "none of the " + brokers.size() + " brokers shows its counters here",
@@ -124,6 +125,12 @@ final class StatCommand implements Callable<Integer>
 
     private boolean show(final BrokerInfo broker, final JsonText json)
     {
+        if (broker.isAway())
+        {
+            terminal.err().println(BrokerAdmins.awayText(broker.name()));
+            return false;
+        }
+
         final String directory = broker.address().driverDirectory();
         if (!AeronCounters.isDriverLive(directory))
         {

@@ -7,6 +7,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.bundle.HttpPages;
 import io.perigee.server.command.bundle.ServerFiles;
 import io.perigee.server.command.bundle.SupportBundle;
@@ -127,7 +128,9 @@ final class SupportBundleCommand implements Callable<Integer>
         bundle.addStarted();
 
         final List<BrokerInfo> brokers = brokers(bundle, nameServers);
-        final List<Integer> ports = brokers.stream().map(BrokerInfo::address)
+        brokers.stream().filter(BrokerInfo::isAway).map(BrokerInfo::name)
+            .forEach((name) -> bundle.omit("the state of " + name, BrokerAdmins.awayText(name)));
+        final List<Integer> ports = brokers.stream().filter((broker) -> !broker.isAway()).map(BrokerInfo::address)
             .filter((address) -> AeronCounters.isDriverLive(address.driverDirectory()))
             .map(BrokerAddress::requestPort).toList();
         // A broker may run although no NameServer knows it. With -n alone, the default port is that of another one.
@@ -168,7 +171,7 @@ final class SupportBundleCommand implements Callable<Integer>
         try (PerigeeClient perigee = PerigeeClient.connect(ClientOptions.context(nameServers));
             Admin admin = perigee.admin())
         {
-            return admin.replicas("");
+            return BrokerAdmins.replicasAndAway(admin);
         }
         catch (final RuntimeException ex)
         {

@@ -1,6 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
@@ -53,7 +54,8 @@ final class TopicErrors
     private static String similarTopic(final PerigeeClient client, final String topic)
     {
         try (Admin any = client.admin().timeout(LIST_TIMEOUT);
-            Admin admin = client.admin(any.brokers().get(0).name()).timeout(LIST_TIMEOUT))
+            Admin admin = client.admin(any.replicas("").stream().map(BrokerInfo::name).findFirst().orElse(""))
+                .timeout(LIST_TIMEOUT))
         {
             return SimilarNames.closest(topic, admin.listTopics().stream().map(TopicInfo::name).toList());
         }

@@ -108,6 +108,11 @@ final class TopicsCommand implements Callable<Integer>
         final int newPermission = null == permission ? Admin.UNCHANGED : permission;
         return options.request(terminal, name, (brokers) ->
         {
+            if (0 != writeQueueCount)
+            {
+                // The keys would move now, and again when the change is completed.
+                brokers.checkNoneMissing("topic '" + name + "' was not altered");
+            }
             final Map<String, Boolean> movesKeys = brokers.request((admin) ->
             {
                 final boolean isMoving = 0 != writeQueueCount && movesLastValues(admin, name, writeQueueCount);

@@ -38,7 +38,8 @@ public final class AccessReport
     AccessReport(final PerigeeClient perigee, final List<BrokerInfo> replicas)
     {
         PerigeeException failure = null;
-        for (final BrokerInfo replica : replicas.stream()
+        replicas.stream().filter(BrokerInfo::isAway).forEach((away) -> faults.add(BrokerAdmins.awayText(away.name())));
+        for (final BrokerInfo replica : replicas.stream().filter((other) -> !other.isAway())
             .sorted(Comparator.comparing(BrokerInfo::name).thenComparing(BrokerInfo::replicaId)).toList())
         {
             try (Admin admin = perigee.admin(replica))

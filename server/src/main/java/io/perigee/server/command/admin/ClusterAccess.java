@@ -75,7 +75,7 @@ public final class ClusterAccess implements AutoCloseable
             results.entrySet().stream().filter((result) -> SecurityMode.OFF == result.getValue().mode()).forEach(
                 (result) -> warnings.accept("broker " + result.getKey() + " runs without TLS, and enforces no policy"));
 
-            // NameServers forget a stopped broker, which would come back with its former policy.
+            // A broker that is not in the routes would come back with its former policy.
             final List<String> absent = issued.stream()
                 .filter((identity) -> !policy.isRevoked(identity) && identity.expiryMs() > System.currentTimeMillis())
                 .map(Identity::principal).filter((principal) -> Principal.Kind.BROKER == principal.kind())
@@ -93,8 +93,8 @@ public final class ClusterAccess implements AutoCloseable
         final String cluster = cluster();
         try (Admin admin = perigee.admin())
         {
-            return new AccessReport(
-                perigee, admin.replicas("").stream().filter((replica) -> cluster.equals(replica.cluster())).toList());
+            return new AccessReport(perigee, BrokerAdmins.replicasAndAway(admin).stream()
+                .filter((replica) -> cluster.equals(replica.cluster())).toList());
         }
     }
 

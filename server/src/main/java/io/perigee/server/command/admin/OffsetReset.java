@@ -19,6 +19,11 @@ public record OffsetReset(String group, String topic, QueueStart target)
     /** Move the group, and print its new offsets. */
     public String apply(final BrokerAdmins brokers, final boolean isJson)
     {
+        if (brokers.areSeveral())
+        {
+            brokers.request((admin) -> admin.describeTopic(topic));
+            brokers.checkNoneMissing("group '" + group + "' was not moved");
+        }
         brokers.request(this::reset);
         brokers.checkAllAnswered("group '" + group + "' was moved");
         return TopicQueues.text(brokers, topic, group, isJson);

@@ -8,6 +8,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.Failures;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
@@ -88,7 +89,7 @@ public final class NetworkChecks
         try (PerigeeClient single = PerigeeClient.connect(context); Admin admin = single.admin())
         {
             final List<BrokerInfo> known = admin.brokers();
-            known.forEach((broker) -> brokers.put(broker.name(), broker));
+            known.forEach((broker) -> brokers.merge(broker.name(), broker, (one, next) -> next.isAway() ? one : next));
             admin.replicas("").forEach((replica) -> replicas.put(name(replica), replica));
             return Finding.ok("nameserver", address + " knows " +
                 (1 == known.size() ? "1 broker" : known.size() + " brokers"));
@@ -110,6 +111,11 @@ public final class NetworkChecks
 
     private Finding broker(final BrokerInfo broker)
     {
+        if (broker.isAway())
+        {
+            return Finding.failed("broker", broker.name() + " is away", BrokerAdmins.awayFix(broker.name()));
+        }
+
         final String name = name(broker);
         try (Admin admin = client.admin(broker.name()).timeout(timeoutOf(broker)))
         {

@@ -1,0 +1,127 @@
+package io.perigee.server.command;
+
+import io.perigee.process.Await;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.Servers;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Commands while one of two brokers is away, and while a topic gains one. */
+@Tag("system")
+@Timeout(120)
+class AwayBrokerCommandSystemTest
+{
+    @TempDir
+    private Path directory;
+    private NameServerProcess nameServer;
+    private ChildCommand first;
+    private ChildCommand second;
+
+    @BeforeEach
+    void launch() throws Exception
+    {
+        nameServer = Servers.nameServer();
+        first = broker("b1");
+        second = broker("b2");
+        first.awaitLine("ready in ");
+        second.awaitLine("ready in ");
+    }
+
+    @AfterEach
+    void close()
+    {
+        first.close();
+        second.close();
+        nameServer.close();
+    }
+
+    @Test
+    void shouldNameTheBrokerUntilItIsRemoved()
+    {
+        run(ExitCode.OK, "topics create orders");
+        run(ExitCode.OK, "topics create local --cluster c-b1");
+        run(ExitCode.OK, "pub orders one --broker b1");
+        run(ExitCode.OK, "pub orders two --broker b2");
+        run(ExitCode.OK, "sub orders --group risk --until end");
+        second.terminate();
+        second.awaitExit();
+
+        for (final String partial : List.of("sub orders --until end", "topics", "topics describe orders", "groups",
+            "groups describe risk", "topics last-values orders", "query --topic orders --time 0", "transactions",
+            "clients", "cluster --interval 1ms", "cluster health", "stat --interval 1ms", "stat latency"))
+        {
+            assertNamesAbsence(run(ExitCode.PARTIAL, partial));
+        }
+        for (final String refused : List.of("query --topic orders --key k", "topics alter orders --queues 8",
+            "groups reset-offset risk --topic orders --to earliest", "topics create fills", "cluster drain b2",
+            "cluster transfer-leader b2"))
+        {
+            assertNamesAbsence(run(ExitCode.UNREACHABLE, refused));
+        }
+        assertTrue(run(ExitCode.PARTIAL, "cluster --interval 1ms").lines().get(2).matches("b2 .* away"));
+        assertEquals(List.of(), run(ExitCode.PARTIAL, "sub orders --group risk --until end").lines());
+        run(ExitCode.OK, "topics describe local");
+        run(ExitCode.OK, "cluster resume b1");
+        assertTrue(run(ExitCode.FAILED, "topics describe order").err().contains("Did you mean 'orders'?"));
+
+        run(ExitCode.OK, "cluster remove b2");
+        assertEquals(List.of("healthy"), run(ExitCode.OK, "cluster health").lines());
+        assertEquals(List.of("one"), run(ExitCode.OK, "sub orders --until end --raw").lines());
+        assertEquals(1 + 4, run(ExitCode.OK, "topics describe orders").lines().size());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReadAndReplyAtABrokerThatTheTopicGains() throws Exception
+    {
+        run(ExitCode.OK, "topics create asked --cluster c-b1");
+        run(ExitCode.OK, "pub asked one");
+        try (ChildCommand reader = start("sub", "asked", "--raw");
+            ChildCommand responder = start("reply", "asked", "pong"))
+        {
+            reader.awaitLine("one");
+            Await.until(() -> responder.errors().contains("waiting for requests"));
+            run(ExitCode.OK, "topics create asked");
+
+            Await.until(() -> "pong\n".equals(Commands.runAt(
+                nameServer.address(), "request", "asked", "ping", "--broker", "b2", "--timeout", "1s").out()));
+            reader.awaitLine("ping");
+        }
+    }
+
+    private static void assertNamesAbsence(final Commands.Result result)
+    {
+        assertTrue((result.out() + result.err()).contains("perigee cluster remove b2"), result::toString);
+    }
+
+    private Commands.Result run(final int exitCode, final String line)
+    {
+        return Commands.runAt(nameServer.address(), line.split(" ")).expect(exitCode);
+    }
+
+    private ChildCommand start(final String verb, final String topic, final String argument) throws IOException
+    {
+        return ChildCommand.start(Files.createDirectories(directory.resolve(verb)), List.of(),
+            verb, topic, argument, "-n", nameServer.address());
+    }
+
+    private ChildCommand broker(final String name) throws IOException
+    {
+        final Path data = Files.createDirectories(directory.resolve(name));
+        return ChildCommand.start(data, List.of(), "broker", "--nameserver", nameServer.address(), "--name", name,
+            "--cluster", "c-" + name, "--port", "0", "--data", data.resolve("data").toString(), "--idle", "backoff");
+    }
+}
