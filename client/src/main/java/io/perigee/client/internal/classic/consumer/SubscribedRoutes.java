@@ -6,15 +6,12 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.concurrent.NanoClock;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -22,9 +19,6 @@ import java.util.function.Function;
  */
 final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
 {
-    /** Time after which a broker counts as gone that no route has named. One that restarts is back before. */
-    static final long GONE_NS = TimeUnit.SECONDS.toNanos(30);
-
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
 
     /** What is known of one topic. */
@@ -32,8 +26,7 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
     {
         /** Also brokers that have left the route: a topic that is deleted may be created again. */
         private final Map<String, Integer> queueCounts = new TreeMap<>();
-        /** Since when complete routes lack a broker. */
-        private final Map<String, Long> missingSinceNs = new HashMap<>();
+        /** Those that the last complete route lacks. A broker that is only away stays in the route. */
         private final Set<String> gone = new TreeSet<>();
         /** Of the last answer; null before the first. */
         private ErrorCode code;
@@ -41,15 +34,13 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
 
     private final Map<String, Route> byTopic = new TreeMap<>();
     private final TopicRoutes routes;
-    private final NanoClock clock;
     private boolean isChanged;
 
     /**
      * @param routes makes what follows the routes.
      */
-    SubscribedRoutes(final Function<TopicRoutes.Listener, TopicRoutes> routes, final NanoClock clock)
+    SubscribedRoutes(final Function<TopicRoutes.Listener, TopicRoutes> routes)
     {
-        this.clock = clock;
         this.routes = routes.apply(this);
     }
 
@@ -100,7 +91,7 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
         return byTopic.get(topic).queueCounts.containsKey(brokerName);
     }
 
-    /** Whether a broker has left the routes of all its topics for good. */
+    /** Whether a broker has left the routes of all its topics. */
     boolean isGone(final String brokerName)
     {
         return byTopic.values().stream()
@@ -114,7 +105,7 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
         final Route route = byTopic.getOrDefault(topic, new Route());
         route.queueCounts.forEach((brokerName, count) ->
         {
-            for (int queueId = 0; queueId < count && !route.missingSinceNs.containsKey(brokerName); queueId++)
+            for (int queueId = 0; queueId < count && !route.gone.contains(brokerName); queueId++)
             {
                 queues.add(new MessageQueue(topic, brokerName, queueId));
             }
@@ -147,14 +138,7 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
         }
         if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            final long nowNs = clock.nanoTime();
-            for (final String brokerName : route.queueCounts.keySet())
-            {
-                if (nowNs - route.missingSinceNs.computeIfAbsent(brokerName, (name) -> nowNs) >= GONE_NS)
-                {
-                    route.gone.add(brokerName);
-                }
-            }
+            route.gone.addAll(route.queueCounts.keySet());
         }
         onAnswer(route, brokers, code);
     }
@@ -180,7 +164,6 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
         for (final BrokerInfo broker : brokers)
         {
             route.queueCounts.put(broker.name(), broker.readQueueCount());
-            route.missingSinceNs.remove(broker.name());
             route.gone.remove(broker.name());
         }
         route.code = code;

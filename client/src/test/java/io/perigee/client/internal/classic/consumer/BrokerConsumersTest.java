@@ -198,10 +198,10 @@ class BrokerConsumersTest
         final BrokerConsumers consumers = started();
         final FakeSubscriber gone = subscribers.get("b2");
         gone.connectFailure = ErrorCode.BROKER_UNREACHABLE;
+        run(consumers, 40);
+        assertFalse(gone.isClosed, "the route still has it");
         servers.brokerCount = 1;
-        run(consumers, 30);
-        assertFalse(gone.isClosed);
-        run(consumers, 150);
+        run(consumers, 40);
         assertTrue(gone.isClosed);
         assertFalse(subscribers.get("b1").isClosed, "it is still connected");
 
@@ -268,7 +268,7 @@ class BrokerConsumersTest
             servers.context.conclude();
         }
         final BrokerConsumers consumers = new BrokerConsumers(
-            new SubscribedRoutes((listener) -> new RouteQueries(servers.context, listener), servers),
+            new SubscribedRoutes((listener) -> new RouteQueries(servers.context, listener)),
             this::open, CLOSE_TIMEOUT_NS);
         consumers.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
         run(consumers, 3);
