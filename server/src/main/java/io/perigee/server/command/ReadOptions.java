@@ -9,6 +9,7 @@ import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.QueueStart;
+import io.perigee.server.command.message.GainedBrokers;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.message.TypedPatterns;
@@ -184,6 +185,12 @@ final class ReadOptions
                 reporter.onSilentAtStart();
                 subscribers.put(broker,
                     perigee.addSubscriber(settings.apply(lateSubscription(startMs).broker(broker).listener(reporter))));
+            }
+            if (null == untilMs)
+            {
+                reader.follow(new GainedBrokers(perigee.context(), topic, subscribers.keySet(), (broker) ->
+                    subscribers.put(broker, perigee.addSubscriber(settings.apply(
+                    lateSubscription(startMs).broker(broker).listener(addReporter(terminal, reader, broker)))))));
             }
             return reader;
         }

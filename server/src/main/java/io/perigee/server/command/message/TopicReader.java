@@ -41,6 +41,8 @@ public final class TopicReader implements AutoCloseable
     private Supplier<Map<Queue, Long>> endLookup;
     private Map<Queue, Long> ends;
     private boolean endsAfterSnapshots;
+    /** Null for a reader with an end. */
+    private GainedBrokers gained;
 
     /**
      * @param subscribers by broker; closed with the reader.
@@ -59,6 +61,12 @@ public final class TopicReader implements AutoCloseable
         {
             throw refusal;
         }
+    }
+
+    /** Poll and close these too. They add the subscribers of further brokers. */
+    public void follow(final GainedBrokers brokers)
+    {
+        gained = brokers;
     }
 
     /** End before these offsets. */
@@ -117,6 +125,11 @@ public final class TopicReader implements AutoCloseable
             ends.keySet().forEach(this::pullAgain);
         }
 
+        if (null != gained)
+        {
+            gained.poll();
+        }
+
         int count = 0;
         for (final Map.Entry<String, Subscriber> entry : subscribers.entrySet())
         {
@@ -160,6 +173,7 @@ public final class TopicReader implements AutoCloseable
     @Override
     public void close()
     {
+        CloseHelper.close(gained);
         CloseHelper.closeAll(subscribers.values());
     }
 

@@ -360,7 +360,8 @@ public final class BrokerConsumer
     /** Whether the broker is not connected yet, and more time may help. */
     boolean isConnecting()
     {
-        return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault());
+        return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault()) &&
+            ErrorCode.BROKER_AWAY != subscriber.fault();
     }
 
     /** Why access control keeps the consumer from a topic; null if it does not. */

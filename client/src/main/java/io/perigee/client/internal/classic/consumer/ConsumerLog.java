@@ -35,6 +35,7 @@ final class ConsumerLog
     private String brokerName = "its broker";
     private boolean isDisconnected;
     private boolean isStale;
+    private boolean isAway;
     private boolean wasRefused;
     private long quotaRefusals;
 
@@ -84,6 +85,7 @@ final class ConsumerLog
         else
         {
             isDisconnected = true;
+            isAway = ErrorCode.BROKER_AWAY == code;
             final boolean isAnswering = ErrorCode.OK == code && detail.isEmpty();
             warn("is not connected to " + name + " yet: " + (isAnswering ?
                 "its start takes longer than mqClientApiTimeout, and continues in the background" :
@@ -106,6 +108,7 @@ final class ConsumerLog
     void onConnected(final String name)
     {
         brokerName = name;
+        isAway = false;
         reportTotals();
         if (isDisconnected)
         {
@@ -133,6 +136,11 @@ final class ConsumerLog
         {
             isStale = true;
             warn("may be missing new messages: " + new PerigeeException(code, explanation).describe());
+        }
+        else if (ErrorCode.BROKER_AWAY == code && !isAway)
+        {
+            isAway = true;
+            warn("reads only its other brokers: " + new PerigeeException(code, explanation).describe());
         }
     }
 

@@ -116,7 +116,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
             throw ex;
         }
         this.limits = new CacheLimits(settings);
-        this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
+        this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)));
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
         this.watches = new ConsumerWatches(settings, consumers, threadOnDemand("WatchListener_"));
