@@ -87,6 +87,18 @@ class BodyCompressionTest
     }
 
     @Test
+    void shouldMeasureALongStreamBeforeItIsRestored()
+    {
+        final byte[] body = text(3_000_000);
+        final byte[] compressed = BodyCompression.compress(body, CompressionType.ZLIB, 1);
+        final String mark = BodyCompression.streamMark(CompressionType.ZLIB);
+
+        assertArrayEquals(body, BodyCompression.restore(compressed, mark, body.length));
+        assertNull(BodyCompression.restore(compressed, mark, body.length - 1));
+        assertNull(BodyCompression.restore(Arrays.copyOf(compressed, compressed.length - 1), mark));
+    }
+
+    @Test
     void shouldRejectUnknownMarks()
     {
         for (final String mark : new String[]{"", ":", "LZ4", "SNAPPY:10", "lz4:10", ":10"})

@@ -288,15 +288,17 @@ public final class MessageSender implements AutoCloseable
     public void sendOneway(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, InterruptedException
     {
+        // A refused message is not stored, so another broker can take it, as during a drain.
+        final int maxAttempts = 1 + settings.getRetryTimesWhenSendFailed();
         if (null == hooks)
         {
-            startOneway(prepare(msg, destination, timeoutMs, 1, true));
+            startOneway(prepare(msg, destination, timeoutMs, maxAttempts, true));
             return;
         }
         final HookedSend hooked = beginHooks(msg, destination, timeoutMs, CommunicationMode.ONEWAY);
         try
         {
-            startOneway(prepare(msg, hooked.destination(), hooked.remainingMs(), 1, true));
+            startOneway(prepare(msg, hooked.destination(), hooked.remainingMs(), maxAttempts, true));
             hooked.onResult(null);
         }
         catch (final Exception ex)
