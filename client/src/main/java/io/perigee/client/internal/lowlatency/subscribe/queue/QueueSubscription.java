@@ -482,6 +482,7 @@ public final class QueueSubscription extends PullCursor
     private void moveTo(final long queueOffset)
     {
         position.moveTo(queueOffset);
+        isAtStart = false;
         kind.onMoved();
     }
 
