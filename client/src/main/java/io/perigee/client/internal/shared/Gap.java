@@ -10,5 +10,7 @@ public enum Gap
     /** The broker's log has lost its end, or was replaced. */
     LOSS,
     /** The topic was deleted, and another one has its name. */
-    DELETION
+    DELETION,
+    /** Any of these in a topic with last values, after which a new snapshot can replace the missing messages. */
+    LAST_VALUES
 }

@@ -16,6 +16,7 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +68,11 @@ final class GroupSubscription
         this.context = context;
         this.group = settings.getConsumerGroup();
         this.readsRetries = settings.readsRetries();
-        this.skippedGaps = skippedGaps(settings, dispatcher, context);
+        this.skippedGaps = new HashSet<>(skippedGaps(settings, dispatcher, context));
+        if (null != settings.snapshotListener())
+        {
+            skippedGaps.add(Gap.LAST_VALUES);
+        }
         this.strategyName = readsRetries ? strategy.getName() : WITHOUT_RETRIES + strategy.getName();
         this.isBroadcasting = settings.isBroadcasting();
         this.fromWhere = settings.getConsumeFromWhere();

@@ -43,14 +43,9 @@ public final class ReportingListener implements SubscriptionListener
             case DAMAGE -> "onMessageDamaged";
             case RETENTION, LOSS -> "onOffsetMoved";
             case DELETION -> "onQueueEnded";
+            case LAST_VALUES -> "onSnapshotStart";
         };
         return overrides(listener, method);
-    }
-
-    /** Whether it overrides the method that reports a new snapshot of the last values. */
-    static boolean takesSnapshots(final SubscriptionListener listener)
-    {
-        return overrides(listener, "onSnapshotStart");
     }
 
     @Override

@@ -71,7 +71,6 @@ final class SubscriberSessions extends SessionPair
             new PlainCommits(calls, membership, topics, context.get(COMMIT_INTERVAL), requestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         final QueueGaps gaps = new QueueGaps(skippedGaps(context, subscription, null != steps),
-            null == subscription.skippedGaps() && ReportingListener.takesSnapshots(subscription.listener()),
             refusals, connection.namespace(), subscription.group());
         this.delivery = new QueueStream(context, subscription, topics, membership, commits, refusals, gaps);
         this.isPaced = subscription.hasGroup() && !subscription.returnsCredit();

@@ -19,21 +19,14 @@ import java.util.Set;
 public final class QueueGaps
 {
     private final Set<Gap> skipped;
-    private final boolean takesSnapshots;
     private final QueueRefusals refusals;
     private final Namespace namespace;
     private final String group;
 
-    /** @param takesSnapshots whether the application replaces its last values when a new snapshot starts. */
     public QueueGaps(
-        final Set<Gap> skipped,
-        final boolean takesSnapshots,
-        final QueueRefusals refusals,
-        final Namespace namespace,
-        final String group)
+        final Set<Gap> skipped, final QueueRefusals refusals, final Namespace namespace, final String group)
     {
         this.skipped = skipped;
-        this.takesSnapshots = takesSnapshots;
         this.refusals = refusals;
         this.namespace = namespace;
         this.group = namespace.qualify(group);
@@ -48,7 +41,8 @@ public final class QueueGaps
     /** Last values continue with a new snapshot, which has the effect of the missing messages. */
     public boolean skips(final QueueSubscription queue, final Gap gap)
     {
-        return skipped.contains(gap) || queue.readsLastValues() || takesSnapshots && queue.topic().readsLastValues();
+        return skipped.contains(gap) || queue.readsLastValues() ||
+            skipped.contains(Gap.LAST_VALUES) && queue.topic().readsLastValues();
     }
 
     public void waitAtDamage(final QueueSubscription queue, final long position, final String file)
