@@ -147,7 +147,8 @@ final class StorageNotices
         }
 
         reportedAwaitedPosition = position;
-        return "the segment before position " + position + " cannot be removed yet: its delayed messages and open " +
-            "transactions must first be copied, and a snapshot written; free some space, or delete their topic";
+        return "the segment before position " + position + " cannot be removed yet: its delayed messages, open " +
+            "transactions and states of services must first be copied, and a snapshot written; free some space, " +
+            "or delete their topic";
     }
 }

@@ -57,7 +57,7 @@ final class TimerClock
         replica.timerBaseMs = skewMs + offsetMs;
         if (!table.isEmpty() && offsetMs != table.clockOffsetMs)
         {
-            replica.ignoredClockMs = table.clockOffsetMs - offsetMs;
+            replica.ignoredClockMs = -offsetMs;
         }
         signals.wakeHousekeeping();
     }
