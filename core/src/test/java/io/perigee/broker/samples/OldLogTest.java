@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 /** The first starts on a log of an older record version: its raise, and the end of its retries. */
 class OldLogTest
@@ -111,7 +111,7 @@ class OldLogTest
 
         final List<String> notices = new ArrayList<>();
         final SampleCluster cluster = start(disks, 60_000, (ctx) -> ctx.noticeHandler(notices::add));
-        cluster.await(() -> notices.contains("the log has records of version 6 now"));
+        cluster.await(() -> notices.contains("the log has records of version " + VERSION + " now"));
         cluster.await(() -> notices.stream().anyMatch((notice) -> notice.startsWith("PG-3003: the disk is nearly")));
         cluster.await(() -> ErrorCode.STORAGE_FULL == send(cluster));
 
@@ -202,7 +202,9 @@ class OldLogTest
                 (sequence, count, status, queueId, offset, position, length) -> answer[0] = ErrorCode.of(status));
             publisher.awaitConnected(TIMEOUT);
             publisher.offer(new UnsafeBuffer(new byte[BODY_LENGTH]), 0, BODY_LENGTH);
-            assertTrue(publisher.awaitAnswers(TIMEOUT));
+            final boolean isStored = publisher.awaitAnswers(TIMEOUT);
+            assertNotNull(answer[0]);
+            assertEquals(ErrorCode.OK == answer[0], isStored);
         }
 
         return answer[0];

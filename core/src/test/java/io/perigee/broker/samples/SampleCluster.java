@@ -109,7 +109,8 @@ public final class SampleCluster
                 .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
                 .storageIo(storage)
                 .epochClock(this::timeMs))
-            .transport(host.serverTransport(port + 10 * broker))
+            // The monotonic clock of each cluster starts at 0, as after a boot.
+            .transport(host.serverTransport(port + 10 * broker, startTimeMs))
             .masterAccess(
                 new MasterAccess(host.clientTransport(), host.datagramTransport(), List.of(NAME_SERVER), random))
             .counterFactory(new HeapCounters())
