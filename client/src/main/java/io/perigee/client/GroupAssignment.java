@@ -365,7 +365,7 @@ public final class GroupAssignment
                 onQueues(broker.name(), topic, IntStream.range(0, broker.readQueueCount()).toArray());
             }
         }
-        start(topic).expect(names);
+        start(topic).onRoute(names);
         final Map<String, int[]> byBroker = queuesByTopic.computeIfAbsent(topic, (name) -> new HashMap<>());
         if (byBroker.keySet().removeIf((name) -> !names.contains(name) && !membersByBroker.containsKey(name)))
         {

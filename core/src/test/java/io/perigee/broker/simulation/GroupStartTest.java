@@ -1,6 +1,9 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.client.Processor;
+import io.perigee.client.StepHandler;
 import io.perigee.client.Subscription;
+import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -8,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -298,6 +302,100 @@ class GroupStartTest extends SubscriberCluster
         member().connect(added, first);
 
         assertReceived(expected);
+    }
+
+    @Test
+    void shouldHoldForMembersThatReadOneBrokerEach()
+    {
+        final List<Member> members = List.of(member().connect(first), member().connect(second));
+        send("new", first, second);
+        assertReceived(expected);
+        members.forEach(Member::stop);
+        final Node added = new Node("b3");
+        send("added", added);
+        passMs(50);
+        member().connect(added);
+
+        assertReceived(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldApplyAStartByTimeOnce(final boolean isShared)
+    {
+        passMs(50);
+        final long startMs = first.clock.time();
+        send("new", first);
+        new Member(() -> subscription().fromTime(startMs)).connect(first).stop();
+        final Node added = new Node("b3");
+        added.clock.stepEpochMs(first.clock.time() - added.clock.time());
+        send("added", added);
+        first.administer((admin) -> admin.alterTopic(TOPIC, 3, 3, -1));
+        first.send(message(2, "added queue"));
+        expected.add("added queue");
+        passMs(5_000);
+
+        final long laterMs = first.clock.time();
+        final Supplier<Member> later = () -> new Member(() -> subscription().fromTime(laterMs));
+        final Member member = later.get().connect(added);
+        (isShared ? member : later.get()).connect(first);
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldReadAnAddedQueueWhollyIfTheGroupHasOffsetsAndNoStart()
+    {
+        final Member older = new Member(() -> subscription().fromEarliest()).connect(first);
+        await(() -> 2 == received.size());
+        older.stop();
+        expected.addAll(received);
+        first.administer((admin) -> admin.alterTopic(TOPIC, 3, 3, -1));
+        first.send(message(2, "added"));
+        expected.add("added");
+        passMs(50);
+        member().connect(first);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldGoBackWhenABrokerWithOffsetsAndNoStartReturns()
+    {
+        final Member older = new Member(() -> subscription().fromEarliest()).connect(first);
+        await(() -> 2 == received.size());
+        older.stop();
+        expected.addAll(received);
+        final Node added = new Node("b3");
+        passMs(2_000);
+        first.stop();
+        send("added", added);
+        passMs(50);
+        member().connect(added);
+        first.restart();
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldLetAProcessorWaitForTheBrokerThatMayHaveItsStart()
+    {
+        member().connect(first).stop();
+        passMs(2_000);
+        first.stop();
+        send("missed", second);
+        passMs(50);
+        try (Processor processor = second.client.addProcessor(
+            new Subscription().group("g").topic(TOPIC).fromLatest().broker(second.name)))
+        {
+            final StepHandler handler = (input, step) ->
+                received.add(input.buffer().getStringWithoutLengthUtf8(input.bodyOffset(), input.bodyLength()));
+            simulation.actor("processor", () -> processor.poll(handler, 10)).idleMaxNs(1_000_000);
+            await(() -> ErrorCode.BROKER_AWAY == processor.fault());
+            assertTrue(processor.faultDetail().contains("broker b1"), processor.faultDetail());
+
+            first.restart();
+            assertReceived(expected);
+        }
     }
 
     @Test

@@ -65,7 +65,7 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.isYoung(name), (isYoung) -> answerQuery(request, isYoung ? 0 : GroupOffset.NONE));
+                then(request, groups.startOffset(group, name), (start) -> answerQuery(request, start));
             }
             else
             {

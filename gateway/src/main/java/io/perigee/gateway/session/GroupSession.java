@@ -9,11 +9,13 @@ import io.perigee.client.internal.lowlatency.admin.ClientCalls;
 import io.perigee.client.internal.lowlatency.admin.FailoverCalls;
 import io.perigee.client.internal.lowlatency.admin.GroupCalls;
 import io.perigee.client.internal.lowlatency.admin.GroupCalls.Membership;
+import io.perigee.client.internal.lowlatency.admin.GroupStartCalls;
 import io.perigee.client.internal.lowlatency.admin.QueueCalls;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.admin.TransactionCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.SourceCheck;
+import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.protocol.ClientRow;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
@@ -78,6 +80,12 @@ public final class GroupSession
     {
         return run(requests, () -> !memberships.containsKey(group) ? Call.value(ErrorCode.OK) :
             GroupCalls.leave(group).about(group)).thenRun(() -> memberships.remove(group));
+    }
+
+    /** Whether a group has read a topic at this broker before. */
+    public CompletableFuture<Boolean> isKnown(final String group, final String topic)
+    {
+        return run(requests, () -> GroupStartCalls.read(group, topic).map(StartReading::isOfKnownGroup));
     }
 
     /** Read a group's offset without joining it. */

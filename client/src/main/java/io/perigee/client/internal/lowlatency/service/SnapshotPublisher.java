@@ -72,8 +72,8 @@ final class SnapshotPublisher
 
     static SnapshotPublisher of(final ServiceSetup setup, final ServicePublisher publisher, final Replica replica)
     {
-        return new SnapshotPublisher(setup, publisher, replica, replica.mark(), replica.manifestInputs(), replica.term(),
-            replica.state().save());
+        return new SnapshotPublisher(setup, publisher, replica, replica.mark(), replica.manifestInputs(),
+            replica.term(), replica.state().save());
     }
 
     /** Whether it is stored or abandoned. */

@@ -114,7 +114,7 @@ final class QueueLocator
     private void locate(final QueueSubscription queue)
     {
         final TopicSubscription topic = queue.topic();
-        final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? starts.of(topic) : null;
+        final BrokerStart start = TopicFilter.EARLIEST == queue.startOffset() ? null : starts.of(topic);
         if (null != start && start.isDenied())
         {
             refusals.refuse(queue, ErrorCode.ACCESS_DENIED, "");

@@ -9,16 +9,19 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.start.TopicStart;
+import org.agrona.CloseHelper;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The starts of a subscriber's topics that are a moment in time: those of a group that begins at the latest message,
- * and those that the application dates.
+ * The starts of a subscriber's topics that are a moment in time: those of a group that begins at the latest message or
+ * at a time, and those that the application dates.
  */
 final class SubscriberStarts
 {
@@ -27,6 +30,8 @@ final class SubscriberStarts
 
     private final BrokerStart[] starts;
     private final Map<TopicSubscription, BrokerStart> byTopic = new HashMap<>();
+    /** Null unless other brokers are still to be queried. */
+    private OtherBrokerStarts others;
     private boolean areOwnStartsSet;
     private boolean areSettled;
     private long nextCheckNs;
@@ -41,17 +46,27 @@ final class SubscriberStarts
         final OffsetCommits commits)
     {
         final TopicSubscription[] topics = Stream.of(allTopics.topics())
-            .filter((topic) -> topic.hasTimedStart(subscription.hasGroup()))
+            .filter((topic) -> BrokerStart.isNeeded(topic, subscription.hasGroup()))
             .toArray(TopicSubscription[]::new);
+        final Map<String, TopicStart> unrouted = new LinkedHashMap<>();
         for (final TopicSubscription topic : topics)
         {
             byTopic.put(topic, new BrokerStart(context, connection, requests, membership, topic, commits.mayRepeat()));
             if (!subscription.broker().isEmpty())
             {
-                membership.assignment().start(topic.name()).expect(List.of(subscription.broker()));
+                final TopicStart start = membership.assignment().start(topic.name());
+                start.expect(List.of(subscription.broker()));
+                if (subscription.hasGroup() && !start.hasRoute())
+                {
+                    unrouted.put(topic.name(), start);
+                }
             }
         }
         starts = Stream.of(topics).map(byTopic::get).toArray(BrokerStart[]::new);
+        if (!unrouted.isEmpty())
+        {
+            others = new OtherBrokerStarts(context, subscription.group(), subscription.broker(), unrouted);
+        }
     }
 
     /** Returns null if the start of the topic is not a moment in time. */
@@ -61,8 +76,12 @@ final class SubscriberStarts
     }
 
     /** Also without a session: another member may store a later start before this one reaches a broker. */
-    void pollApplication()
+    void pollApplication(final long nowNs)
     {
+        if (null != others && others.poll(nowNs))
+        {
+            close();
+        }
         if (!areOwnStartsSet)
         {
             areOwnStartsSet = true;
@@ -71,6 +90,12 @@ final class SubscriberStarts
                 areOwnStartsSet &= start.isOwnStartSet();
             }
         }
+    }
+
+    void close()
+    {
+        CloseHelper.close(others);
+        others = null;
     }
 
     void onSessionOpen()

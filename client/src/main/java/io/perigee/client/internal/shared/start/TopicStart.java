@@ -21,15 +21,23 @@ public final class TopicStart
      * broker. It must still lie within the member's connect.
      */
     private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** So that differences of times do not overflow. */
+    private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(36_500);
 
     private final int ownId;
     private final Set<String> expectedBrokers = new HashSet<>();
     private final Set<String> answeredBrokers = new HashSet<>();
     private final Map<Integer, StartPoint> storedById = new HashMap<>();
     private final Map<String, Set<Integer>> coveredIds = new HashMap<>();
+    /** By id, the store times of the starts; empty unless the application has named one. */
+    private final Map<Integer, Long> namedTimes = new HashMap<>();
     private StartPoint own;
     private StartPoint stored;
     private boolean isGroupOlder;
+    /** Whether the start of this member was stored before a broker with older offsets had answered. */
+    private boolean isOwnTooLate;
+    private boolean hasRoute;
+    private boolean awaitsRoute;
     private boolean isConnecting;
     private long connectingNs;
     private long firstAnswerNs;
@@ -53,6 +61,93 @@ public final class TopicStart
         expectedBrokers.addAll(brokers);
     }
 
+    /** The NameServers name these brokers for the topic, registered or away. */
+    public void onRoute(final Collection<String> brokers)
+    {
+        hasRoute = true;
+        expectedBrokers.retainAll(brokers);
+        expect(brokers);
+    }
+
+    /** Whether the member follows the route of the topic. */
+    public boolean hasRoute()
+    {
+        return hasRoute;
+    }
+
+    /** The member has begun to query the route. */
+    public void awaitRoute()
+    {
+        awaitsRoute = true;
+    }
+
+    public boolean expects(final String broker)
+    {
+        return expectedBrokers.contains(broker);
+    }
+
+    /** A broker of the topic that has not answered yet, the first by name; null if all have. */
+    public String silentBroker()
+    {
+        return expectedBrokers.stream().filter((name) -> !answeredBrokers.contains(name)).sorted().findFirst()
+            .orElse(null);
+    }
+
+    /**
+     * The application has named a store time. That is the same number at all brokers, so starts are compared by their
+     * store times from now on. The own one replaces none that is stored. Only the first call counts.
+     */
+    public void onNamed(final long timeMs)
+    {
+        if (null == own)
+        {
+            namedTimes.put(ownId, Math.max(0, timeMs));
+            own = new StartPoint(ownId, toNs(Math.max(0, timeMs)), toNs(MAX_AGE_MS), true);
+        }
+    }
+
+    /** The store time of a start; null unless the application has named one. */
+    public Long namedTimeMs(final StartPoint start)
+    {
+        return namedTimes.get(start.id());
+    }
+
+    /**
+     * A broker has reported what it has, between two times of this process.
+     *
+     * @return its start; null if it has none.
+     */
+    public StartPoint onReading(
+        final String broker, final StartReading reading, final long sentNs, final long answeredNs)
+    {
+        final int id = reading.id();
+        if (id <= StartPoint.UNKNOWN.id())
+        {
+            isGroupOlder |= reading.isOfKnownGroup();
+            isOwnTooLate |=
+                reading.isOfKnownGroup() && !answeredBrokers.contains(broker) && storedById.containsKey(ownId);
+            return null;
+        }
+
+        final long ageMs = reading.nowMs() - reading.startMs();
+        final StartPoint start = namedTimes.isEmpty() ?
+            new StartPoint(id, sentNs - toNs(ageMs + 1), answeredNs - toNs(ageMs - 1), reading.isDated()) :
+            new StartPoint(id, toNs(reading.startMs()), toNs(reading.startMs()), true);
+        if (!namedTimes.isEmpty())
+        {
+            namedTimes.merge(id, reading.startMs(), Math::min);
+        }
+        onStored(start);
+
+        return start;
+    }
+
+    /** A duration or time as nanoseconds that do not overflow. */
+    public static long toNs(final long timeMs)
+    {
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(-MAX_AGE_MS, Math.min(timeMs, MAX_AGE_MS)));
+    }
+
     /**
      * The application expects messages. Only the first call counts.
      *
@@ -72,7 +167,7 @@ public final class TopicStart
     }
 
     /** A broker has a start. Its first dated reading counts, so that a later step of a clock has no effect. */
-    public void onStored(final StartPoint start)
+    private void onStored(final StartPoint start)
     {
         final StartPoint first = storedById.merge(start.id(), null != own && ownId == start.id() ? own : start,
             (known, read) -> known.isDated() || !read.isDated() ? known : read);
@@ -91,12 +186,6 @@ public final class TopicStart
         return coveredIds.computeIfAbsent(broker, (name) -> new HashSet<>());
     }
 
-    /** A broker has offsets of the group, and no start. */
-    public void onOlderGroup()
-    {
-        isGroupOlder = true;
-    }
-
     /** A broker has reported all that it has. */
     public void onAnswered(final String broker, final long nowNs)
     {
@@ -109,7 +198,8 @@ public final class TopicStart
     {
         final long marginNs = Math.min(2, answeredBrokers.size()) * MARGIN_NS;
         return null != stored && stored.isDated() || nowNs - firstAnswerNs >= WAIT_NS ||
-            nowNs - connectingNs >= marginNs && answeredBrokers.containsAll(expectedBrokers);
+            nowNs - connectingNs >= marginNs && (hasRoute || !awaitsRoute) &&
+            answeredBrokers.containsAll(expectedBrokers);
     }
 
     /** Whether a broker has shown that the group is not new. */
@@ -121,7 +211,7 @@ public final class TopicStart
     /** The start of the group; null as long as neither the group nor this member has one. */
     public StartPoint chosen()
     {
-        if (null == stored)
+        if (null == stored || isOwnTooLate)
         {
             return isGroupOlder ? StartPoint.UNKNOWN : own;
         }

@@ -4,7 +4,9 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
+import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.client.internal.shared.start.StartPoint;
+import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.client.internal.shared.start.TopicStart;
 import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
@@ -16,7 +18,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition.UNKNOWN;
-import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -37,8 +38,8 @@ public final class BrokerStart
     private static final long MIN_STEP_MS = 3;
     private static final long DENIED_PAUSE_NS = MILLISECONDS.toNanos(1_000);
     private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
-    /** So that differences of times do not overflow. */
-    private static final long MAX_AGE_MS = DAYS.toMillis(36_500);
+    /** After this time, a member that waits for another broker reports that. */
+    private static final long SILENCE_NS = MILLISECONDS.toNanos(3_000);
 
     private enum State
     {
@@ -67,6 +68,7 @@ public final class BrokerStart
     private final BoundCalls<TopicSubscription> request;
     private State state = State.IDLE;
     private long sentNs;
+    private long choosingNs;
     private int readings;
     /** The broker's clock has shown this time, or a later one, at {@link #clockNs}. */
     private long clockMs;
@@ -105,6 +107,16 @@ public final class BrokerStart
         this.endScan = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MAX, this::onEnd);
         this.request = connection.calls().bind((ignore, answer) -> onReply(answer.start()));
         start.onConnecting(context.nanoClock().nanoTime());
+        if (TopicFilter.BY_TIME == topic.startOffset(0))
+        {
+            start.onNamed(topic.startTimestampMs());
+        }
+    }
+
+    /** Whether the start in a topic is a moment in time that must hold for other queues and brokers too. */
+    public static boolean isNeeded(final TopicSubscription topic, final boolean hasGroup)
+    {
+        return topic.hasTimedStart(hasGroup) || hasGroup && TopicFilter.BY_TIME == topic.startOffset(0);
     }
 
     public TopicSubscription topic()
@@ -119,7 +131,7 @@ public final class BrokerStart
         if (0 != sinceMs)
         {
             final long nowNs = context.nanoClock().nanoTime();
-            start.onExpected(before(nowNs, context.epochClock().time() - sinceMs + 1), nowNs);
+            start.onExpected(nowNs - TopicStart.toNs(context.epochClock().time() - sinceMs + 1), nowNs);
         }
 
         return null != start.own();
@@ -205,7 +217,7 @@ public final class BrokerStart
                 onAnswered(nowNs);
             }
         }
-        if (State.CHOOSING == state && (hasOffsets || start.isDecided(nowNs)) ||
+        if (State.CHOOSING == state && (hasOffsets || isDecided(nowNs)) ||
             State.DONE == state && (chosen != start.chosen() || comparedCount != start.allStored().size()))
         {
             choose(nowNs);
@@ -295,17 +307,7 @@ public final class BrokerStart
         storedId = reply.startId();
         storedMs = reply.startMs();
         hasOffsets = 0 != reply.hasOffsets();
-        if (storedId > StartPoint.UNKNOWN.id())
-        {
-            final long ageMs = clockMs - storedMs;
-            stored = new StartPoint(
-                storedId, before(sentNs, ageMs + 1), before(clockNs, ageMs - 1), 1 != reply.isUndated());
-            start.onStored(stored);
-        }
-        else if (hasOffsets || StartPoint.UNKNOWN.id() == storedId)
-        {
-            start.onOlderGroup();
-        }
+        stored = start.onReading(connection.broker().name(), StartReading.of(reply), sentNs, clockNs);
         onRead(clockNs);
     }
 
@@ -332,7 +334,25 @@ public final class BrokerStart
     private void onAnswered(final long nowNs)
     {
         start.onAnswered(connection.broker().name(), nowNs);
+        choosingNs = nowNs;
         transition(State.CHOOSING);
+    }
+
+    /** A group that cannot go back must not start anew while a silent broker may have its start. */
+    private boolean isDecided(final long nowNs)
+    {
+        final String silent = mayMoveBack || start.isKnown() ? null : start.silentBroker();
+        if (null != silent && start.isDecided(nowNs))
+        {
+            setOwnStart();
+        }
+        if (null != silent && nowNs - choosingNs >= SILENCE_NS)
+        {
+            connection.session().end(ErrorCode.BROKER_AWAY,
+                "broker " + silent + " may have the start of the group in " + topic.name());
+        }
+
+        return null == silent && start.isDecided(nowNs);
     }
 
     private void choose(final long nowNs)
@@ -341,7 +361,8 @@ public final class BrokerStart
         chosen = start.chosen();
         final boolean isTooLate = compareStarts();
         final boolean isOlderHere = StartPoint.NONE == storedId ? hasOffsets : StartPoint.UNKNOWN.id() == storedId;
-        final boolean isReplaced = storedId > StartPoint.UNKNOWN.id() && (isTooLate || chosen.isBefore(stored));
+        final boolean isReplaced = storedId > StartPoint.UNKNOWN.id() &&
+            (isTooLate || StartPoint.UNKNOWN == chosen || chosen.isBefore(stored));
         if (!canStore || isOlderHere || storedId == chosen.id() && !isTooLate)
         {
             transition(State.DONE);
@@ -398,15 +419,10 @@ public final class BrokerStart
         }
     }
 
-    /** A group without a start that is known here has left out the queues without an offset by its own choice. */
+    /** A group with offsets and no start may be older than any message of a queue in which it has no offset. */
     private StartPoint effective()
     {
-        if (StartPoint.UNKNOWN.id() == storedId)
-        {
-            return StartPoint.UNKNOWN;
-        }
-
-        return hasOffsets && StartPoint.UNKNOWN == start.chosen() ? start.own() : start.chosen();
+        return StartPoint.UNKNOWN.id() == storedId ? StartPoint.UNKNOWN : start.chosen();
     }
 
     private long toStoreTime(final StartPoint point)
@@ -420,6 +436,10 @@ public final class BrokerStart
         {
             return storedMs;
         }
+        if (null != start.namedTimeMs(point))
+        {
+            return start.namedTimeMs(point);
+        }
 
         long timeMs = clockMs + Math.floorDiv(point.earliestNs() - clockNs, MILLISECOND_NS);
         for (int i = steps.length - 2; i >= 0; i -= 2)
@@ -429,11 +449,6 @@ public final class BrokerStart
         }
 
         return Math.max(0, timeMs);
-    }
-
-    private static long before(final long timeNs, final long ageMs)
-    {
-        return timeNs - NANOSECONDS.convert(Math.max(-MAX_AGE_MS, Math.min(ageMs, MAX_AGE_MS)), MILLISECONDS);
     }
 
     private void transition(final State next)

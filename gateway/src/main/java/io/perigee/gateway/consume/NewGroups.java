@@ -1,0 +1,107 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * Decides whether a group is new in a topic, so that its client may choose the start. RocketMQ's clients apply their
+ * start to each queue without an offset, and would so skip the messages of an added queue or broker. A group is new if
+ * every broker of the topic reports that it has neither offsets nor a start. It stays new while its members start,
+ * in the queues that the topic had then.
+ */
+final class NewGroups
+{
+    /** Less than the age up to which a queue counts as young, which is read from its first message in any case. */
+    private static final long NEW_NS = TimeUnit.SECONDS.toNanos(60);
+    /** A client's query times out after 5 s. */
+    private static final long ANSWER_TIMEOUT_MS = 2_000;
+    private static final int MAX_REMEMBERED = 65_536;
+
+    /** The oldest first. */
+    private final Map<Key, Start> starts = new LinkedHashMap<>();
+    private final Loop loop;
+    private final Cluster cluster;
+    private final Function<Broker, BrokerGroups> brokers;
+
+    private record Key(String group, String topic)
+    {
+    }
+
+    private record Start(long timeNs, List<BrokerInfo> route)
+    {
+    }
+
+    NewGroups(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
+    {
+        this.loop = loop;
+        this.cluster = cluster;
+        this.brokers = brokers;
+    }
+
+    /** Completes with false if a broker does not answer, because that may have offsets of the group. */
+    CompletableFuture<Boolean> isNew(final String group, final String broker, final QueueName queue)
+    {
+        final Key key = new Key(group, queue.topic());
+        final CompletableFuture<Void> search = new CompletableFuture<>();
+        if (null != recent(key))
+        {
+            search.complete(null);
+        }
+        else
+        {
+            loop.after(ANSWER_TIMEOUT_MS, () -> search.complete(null));
+            cluster.route(key.topic, (code, route) ->
+                (ErrorCode.OK != code || route.stream().anyMatch(BrokerInfo::isAway) ?
+                completedFuture(false) : isUnknownAt(route, key)).whenComplete((isUnknown, failure) ->
+                {
+                    if (null == failure && isUnknown)
+                    {
+                        remember(key, route);
+                    }
+                    search.complete(null);
+                }));
+        }
+
+        return search.thenApply((ignored) -> null != recent(key) && recent(key).route.stream()
+            .anyMatch((info) -> info.name().equals(broker) && queue.queueId() < info.readQueueCount()));
+    }
+
+    private CompletableFuture<Boolean> isUnknownAt(final List<BrokerInfo> route, final Key key)
+    {
+        return route.stream().map(BrokerInfo::name).distinct()
+            .map((name) -> brokers.apply(cluster.broker(name)).session().isKnown(key.group, key.topic))
+            .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr))
+            .thenApply((isKnown) -> !isKnown);
+    }
+
+    /** Null unless the group was found to be new a short time ago. */
+    private Start recent(final Key key)
+    {
+        final Start start = starts.get(key);
+
+        return null != start && loop.nowNs() - start.timeNs < NEW_NS ? start : null;
+    }
+
+    private void remember(final Key key, final List<BrokerInfo> route)
+    {
+        starts.remove(key);
+        starts.put(key, new Start(loop.nowNs(), route));
+        if (starts.size() > MAX_REMEMBERED)
+        {
+            starts.remove(starts.keySet().iterator().next());
+        }
+    }
+}
