@@ -46,6 +46,7 @@ public final class BrokerGroups
     private final Loop loop;
     private final Broker broker;
     private final ClientTable clients;
+    private final NewGroups newGroups;
     private final GroupSession session;
     private final QueueReaders readers;
     private final StaleOffsets staleOffsets;
@@ -61,11 +62,13 @@ public final class BrokerGroups
         final ClientContext context,
         final Broker broker,
         final ClientTable clients,
-        final ReadAhead memory)
+        final ReadAhead memory,
+        final NewGroups newGroups)
     {
         this.loop = loop;
         this.broker = broker;
         this.clients = clients;
+        this.newGroups = newGroups;
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
         losses = new Reports(loop);
         failures = new Reports(loop);
@@ -124,12 +127,20 @@ public final class BrokerGroups
         return queue;
     }
 
+    /** Where a group starts in a queue in which it has no offset; NONE if its client chooses that. */
+    public CompletableFuture<Long> startOffset(final String group, final QueueName queue)
+    {
+        return (queue.holdsRetries() ? completedFuture(true) : newGroups.isNew(group, broker.name(), queue))
+            .thenCompose((isNew) -> isNew ? isYoung(queue).thenApply((isYoung) -> isYoung ? 0L : NONE) :
+            session.range(queue).thenApply(GroupSession.Range::minOffset));
+    }
+
     /**
      * Whether a new group reads a queue from offset 0 whatever its settings. A client finds a new topic up to 30 s
      * late, and would skip its first messages. RocketMQ does the same while the first message is in memory. Retries
      * always start there, because a commit in their queue is not stored until the first of them creates it.
      */
-    public CompletableFuture<Boolean> isYoung(final QueueName queue)
+    private CompletableFuture<Boolean> isYoung(final QueueName queue)
     {
         return queue.holdsRetries() ? completedFuture(true) :
             session.offsetAt(queue, loop.epochMs() - YOUNG_QUEUE_MS).thenApply((offset) -> 0 == offset);

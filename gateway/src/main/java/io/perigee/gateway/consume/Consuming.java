@@ -44,8 +44,10 @@ public final class Consuming
         locks = new QueueLocks(loop, cluster);
         retries = new Retries(brokers::get, locks);
 
+        final NewGroups newGroups = new NewGroups(loop, cluster, brokers::get);
         cluster.onBroker((broker) ->
-            brokers.put(broker, new BrokerGroups(loop, cluster.client().context(), broker, clients, memory)));
+            brokers.put(
+                broker, new BrokerGroups(loop, cluster.client().context(), broker, clients, memory, newGroups)));
         clients.listen(this::announceMembers);
         clients.listen(new AwaitedTopics(loop, cluster, clients, this::announceMembers)::onConsumersChanged);
     }

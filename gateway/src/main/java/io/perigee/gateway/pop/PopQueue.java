@@ -204,8 +204,8 @@ final class PopQueue
 
     private CompletableFuture<Long> firstOffset(final boolean startsAtFirst)
     {
-        return topic.groups.session().range(name).thenCombine(topic.groups.isYoung(name),
-            (range, isYoung) -> startsAtFirst || isYoung ? range.minOffset() : range.maxOffset());
+        return topic.groups.session().range(name).thenCombine(topic.groups.startOffset(topic.group, name),
+            (range, start) -> startsAtFirst || start >= 0 ? range.minOffset() : range.maxOffset());
     }
 
     private void followReset()

@@ -90,6 +90,13 @@ final class SubscriberSessions extends SessionPair
     }
 
     @Override
+    void close()
+    {
+        starts.close();
+        super.close();
+    }
+
+    @Override
     int poll(final MessageHandler handler, final int limit)
     {
         final int delivered = super.poll(handler, limit);
@@ -206,7 +213,7 @@ final class SubscriberSessions extends SessionPair
     void pollRequests()
     {
         final long nowNs = requestPollNs;
-        starts.pollApplication();
+        starts.pollApplication(nowNs);
         if (refusals.poll(nowNs))
         {
             // The topic of a refused queue may have changed.
