@@ -1,6 +1,7 @@
 package io.perigee.classic;
 
 import io.perigee.client.Admin;
+import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
@@ -64,9 +65,9 @@ interface LastValueBehaviour extends Behaviour
         final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
         consumer.start();
         send(app, "a=1", "b=1", "a=2", "b=");
-        app.send(new Message(app.topic, "", "c", new byte[]{'3'}), app.lastQueue());
+        app.send(new Message(app.topic, "", "k", new byte[]{'3'}), app.lastQueue());
 
-        assertEquals("c=3", text(consumer.lastValue(app.topic, "c")));
+        assertEquals("k=3", text(consumer.lastValue(app.topic, "k")));
         assertEquals("a=2", text(consumer.lastValue(app.topic, "a")));
         assertNull(consumer.lastValue(app.topic, "b"));
     }
@@ -85,7 +86,8 @@ interface LastValueBehaviour extends Behaviour
 
             assertEquals(new SelectMessageQueueByHash().select(app.queues, message, message.getKeys()),
                 result.getMessageQueue());
-            assertEquals(app.lastQueue(), producer.send(message, app.lastQueue()).getMessageQueue());
+            final MessageQueue named = new MessageQueue(app.topic, result.getMessageQueue().getBrokerName(), 1);
+            assertEquals(named, producer.send(message, named).getMessageQueue());
         }
     }
 
@@ -336,13 +338,16 @@ interface LastValueBehaviour extends Behaviour
     }
 
     /** Sends messages of the form KEY=BODY to the first queue. */
+    /** To the first queue of each key's broker. */
     private static void send(final Application app, final String... texts) throws Exception
     {
         for (final String text : texts)
         {
             final String[] parts = text.split("=");
+            final String broker = app.queues.get(KeyQueues.indexOf(parts[0], app.queues.size())).getBrokerName();
             app.send(1 == parts.length ? Message.deletionOf(app.topic, "", parts[0]) :
-                new Message(app.topic, "", parts[0], parts[1].getBytes(StandardCharsets.UTF_8)), app.firstQueue());
+                new Message(app.topic, "", parts[0], parts[1].getBytes(StandardCharsets.UTF_8)),
+                new MessageQueue(app.topic, broker, 0));
         }
     }
 

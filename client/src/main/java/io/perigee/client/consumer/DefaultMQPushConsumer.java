@@ -117,7 +117,8 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        checkListener(subscription.values());
+        checkSteps(subscription.values());
+        checkOrder(subscription.values());
         final PerigeeClient client = connect();
         try
         {
@@ -391,9 +392,10 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         throws MQClientException
     {
         Validators.checkTopic(topic);
-        checkListener(Set.of(expression));
+        checkSteps(Set.of(expression));
         if (null != running && !isShutDown && !expression.equals(subscription.get(topic)))
         {
+            checkOrder(Set.of(expression));
             running.check(topic, expression);
         }
         setTopics.remove(topic);
@@ -433,15 +435,18 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
     }
 
-    private void checkListener(final Collection<SubscriptionExpression> expressions) throws MQClientException
+    private void checkSteps(final Collection<SubscriptionExpression> expressions) throws MQClientException
     {
         if (hasSteps() && (isBroadcasting() || expressions.stream().anyMatch(SubscriptionExpression::readsLastValues)))
         {
             throw new MQClientException("a step listener continues at the offsets of its group. Use CLUSTERING, and " +
                 "do not read from last values. (" + ErrorCode.CONFIGURATION_INVALID.label() + ")", null);
         }
-        if (null != getMessageListener() && !isConsumeOrderly() &&
-            expressions.stream().anyMatch(SubscriptionExpression::readsLastValues))
+    }
+
+    private void checkOrder(final Collection<SubscriptionExpression> expressions) throws MQClientException
+    {
+        if (!isConsumeOrderly() && expressions.stream().anyMatch(SubscriptionExpression::readsLastValues))
         {
             throw new MQClientException("a concurrent listener and its retries can end with an old value of a key. " +
                 "Read last values with a MessageListenerOrderly. (" + ErrorCode.CONFIGURATION_INVALID.label() + ")",
