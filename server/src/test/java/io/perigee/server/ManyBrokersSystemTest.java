@@ -119,7 +119,7 @@ class ManyBrokersSystemTest
         {
             assertEquals("b2", send(producer, sent).getMessageQueue().getBrokerName());
         }
-        Await.until(() -> QUEUES == producer.fetchPublishMessageQueues(TOPIC).size());
+        assertEquals(2 * QUEUES, producer.fetchPublishMessageQueues(TOPIC).size(), "no key moves");
     }
 
     @Test
