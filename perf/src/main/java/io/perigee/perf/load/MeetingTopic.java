@@ -53,7 +53,7 @@ final class MeetingTopic implements AutoCloseable, MessageHandler
     /** Start again with new sessions, which also finds a topic that has replaced that of an earlier run. */
     void reopen()
     {
-        CloseHelper.closeAll(publisher, subscriber);
+        CloseHelper.closeAll(null == publisher ? null : publisher::closeNow, subscriber);
         try (Admin admin = PerigeeTarget.firstBroker(client))
         {
             final boolean exists = admin.listTopics().stream().anyMatch((topic) -> name.equals(topic.name()));

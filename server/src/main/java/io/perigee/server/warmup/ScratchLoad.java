@@ -91,7 +91,7 @@ final class ScratchLoad implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(plain, idempotent, subscriber, puller, client);
+        CloseHelper.quietCloseAll(plain::closeNow, idempotent::closeNow, subscriber, puller, client);
     }
 
     private void send(final Publisher publisher, final int count)

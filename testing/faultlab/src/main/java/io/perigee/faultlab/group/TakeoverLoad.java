@@ -73,7 +73,7 @@ final class TakeoverLoad implements Agent
     @Override
     public void onClose()
     {
-        CloseHelper.closeAll(publisher, subscriber);
+        CloseHelper.closeAll(publisher::closeNow, subscriber);
     }
 
     @Override

@@ -94,7 +94,7 @@ final class Wave implements Agent, AutoCloseable
     public void close()
     {
         CloseHelper.close(runner);
-        CloseHelper.closeAll(publishers);
+        publishers.forEach(Publisher::closeNow);
         CloseHelper.closeAll(admins);
         CloseHelper.close(driver);
     }
