@@ -1,7 +1,6 @@
 package io.perigee.classic;
 
 import io.perigee.client.Admin;
-import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
@@ -165,7 +164,7 @@ interface LastValueBehaviour extends Behaviour
     {
         final Application app = app();
         keepLastValues(app, 8);
-        send(app, "a=1", "b=1", "c=1", "\u682a d=1", "e=1");
+        send(app, "a=1", "b=1", "c=1", "\u682a d=1", "m=1");
         final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
         consumer.setMessageModel(MessageModel.BROADCASTING);
         consumer.setPullBatchSize(1);
@@ -176,12 +175,12 @@ interface LastValueBehaviour extends Behaviour
 
         consumer.unwatch(app.topic, "b", "c");
         send(app, "b=");
-        consumer.watch(app.topic, "b", "e");
+        consumer.watch(app.topic, "b", "m");
         final List<String> values = new ArrayList<>();
         app.cluster.await("the added value has arrived", () ->
-            values.addAll(consumer.poll(10).stream().map(LastValueBehaviour::text).toList()) && values.contains("e=1"));
+            values.addAll(consumer.poll(10).stream().map(LastValueBehaviour::text).toList()) && values.contains("m=1"));
         values.remove("b=");
-        assertEquals(List.of("\u682a d=1", "e=1"), values);
+        assertEquals(List.of("\u682a d=1", "m=1"), values);
     }
 
     @Test
@@ -338,16 +337,14 @@ interface LastValueBehaviour extends Behaviour
     }
 
     /** Sends messages of the form KEY=BODY to the first queue. */
-    /** To the first queue of each key's broker. */
+    /** To the first queue, so the keys of last values must belong to the first broker. */
     private static void send(final Application app, final String... texts) throws Exception
     {
         for (final String text : texts)
         {
             final String[] parts = text.split("=");
-            final String broker = app.queues.get(KeyQueues.indexOf(parts[0], app.queues.size())).getBrokerName();
             app.send(1 == parts.length ? Message.deletionOf(app.topic, "", parts[0]) :
-                new Message(app.topic, "", parts[0], parts[1].getBytes(StandardCharsets.UTF_8)),
-                new MessageQueue(app.topic, broker, 0));
+                new Message(app.topic, "", parts[0], parts[1].getBytes(StandardCharsets.UTF_8)), app.firstQueue());
         }
     }
 
