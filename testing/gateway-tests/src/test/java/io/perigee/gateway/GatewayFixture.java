@@ -274,7 +274,8 @@ public final class GatewayFixture implements AutoCloseable
     {
         final List<MessageExt> messages = new ArrayList<>();
         final MessageExtReader reader = new MessageExtReader();
-        try (Subscriber subscriber = client.addSubscriber(new Subscription().topic(topic).fromEarliest()))
+        try (Subscriber subscriber =
+            client.addSubscriber(new Subscription().topic(topic).fromEarliest().decompress(false)))
         {
             Await.until(() ->
             {
