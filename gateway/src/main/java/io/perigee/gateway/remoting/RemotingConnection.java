@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -222,6 +223,18 @@ public final class RemotingConnection
             hasOutputEnded = true;
             ((DuplexChannel)channel).shutdownOutput();
         }
+    }
+
+    /**
+     * Close with a TCP reset. Java's client of version 4 fails its waiting requests after that, but not after a close.
+     */
+    public void reset()
+    {
+        if (channel.isOpen())
+        {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
+        close();
     }
 
     long heldBytes()

@@ -128,8 +128,8 @@ public final class Request
             }
             else if (!command.isOneWay() && null != broker && broker.isAbsent())
             {
-                // A timeout for each queue would keep a consumer from the other brokers. A close ends the wait.
-                loop.execute(connection::close);
+                // A timeout for each queue would keep a consumer from the other brokers. A reset ends the wait.
+                loop.execute(connection::reset);
             }
             observer.accept(this, response);
         }
