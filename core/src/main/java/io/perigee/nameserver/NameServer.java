@@ -242,8 +242,7 @@ public final class NameServer implements Agent
             host, brokerRegister.requestPort(), brokerRegister.controlPort());
 
         final long correlationId = brokerRegister.correlationId();
-        if (brokerName.isEmpty() || host.isEmpty() || ReplyEncoder.isTooLong(brokerName, address) ||
-            !ClusterName.isValid(cluster()) || null == stored)
+        if (!isValid(brokerName, address) || null == stored)
         {
             counters.onInvalidDatagram();
             send(sender, reply.unregistered(correlationId, ErrorCode.REQUEST_INVALID));
@@ -290,6 +289,12 @@ public final class NameServer implements Agent
         {
             checkIdentity(entry);
         }
+    }
+
+    private boolean isValid(final String brokerName, final BrokerAddress address)
+    {
+        return !brokerName.isEmpty() && !address.host().isEmpty() && !ReplyEncoder.isTooLong(brokerName, address) &&
+            ClusterName.isValid(cluster());
     }
 
     /** Take the placements of a registration, and return the length of the reply with those that a master lacks. */

@@ -55,10 +55,10 @@ abstract class ArchitectureTest
     @Test
     void shouldPlaceKeysAmongTheQueuesOfAllBrokers()
     {
-        // The two commands use the public API, with the queues of all brokers.
+        // The commands use the public API, with the queues of all brokers.
         check(noClasses().that()
             .resideInAnyPackage("io.perigee.client..", "io.perigee.gateway..", "io.perigee.server..")
-            .and().haveNameNotMatching(".*\\.(KeyQueues|KeyRoute|MessageTemplate|TestMessage)")
+            .and().haveNameNotMatching(".*\\.(KeyQueues|KeyRoute|MessageTemplate|TargetQueues|TestMessage)")
             .should().accessClassesThat().haveSimpleName("KeyQueues")
             .because("a sender gets the queue of a key from KeyRoute or from PublishedTopic.queueOfKey"));
         check(noClasses().that().haveNameNotMatching(".*\\.(TopicLookup|KeyRoutes)")
@@ -224,7 +224,7 @@ abstract class ArchitectureTest
             .whereLayer("queue").mayOnlyAccessLayers("start", "session")
             .whereLayer("start").mayNotAccessAnyLayer()
             .whereLayer("producer").mayOnlyAccessLayers("hook", "reply", "thread", "message", "testing")
-            .whereLayer("request").mayOnlyAccessLayers("reply", "session", "testing")
+            .whereLayer("request").mayOnlyAccessLayers("reply", "publish", "session", "testing")
             .whereLayer("reply").mayOnlyAccessLayers("testing")
             .whereLayer("service").mayOnlyAccessLayers("relay", "admin", "session")
             .whereLayer("relay").mayOnlyAccessLayers("publish", "subscribe", "admin", "session")

@@ -51,7 +51,7 @@ final class ProductionCode
         "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.NameChecks",
         "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
         "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
-        "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker"))
+        "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
@@ -150,7 +150,7 @@ final class ProductionCode
         "Broker", "BrokerTopics", "config.BrokerContext", "state.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
         "latency.StageHistogram", "FlushMode", "config.AuditEvent", "access.PolicyTable", "state.StoredPolicy",
-        "config.RowCost", "ServiceMonitor"))
+        "config.RowCost", "ServiceMonitor", "status.ReaderGaps"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */
@@ -187,6 +187,7 @@ final class ProductionCode
             "queue.ConsumeQueue",
             "queue.ConsumeQueueEntry",
             "queue.ConsumeQueueStore",
+            "storage.HintFile",
             "storage.DirectoryLayout",
             "storage.FileStorageIo",
             "storage.ForceMode",

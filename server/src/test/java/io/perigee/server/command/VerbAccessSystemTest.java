@@ -109,6 +109,7 @@ class VerbAccessSystemTest implements TransactionListener
         groups list             |                                       | stranger  | member
         groups describe         | risk                                  | reader    | member
         groups reset-offset     | risk --topic orders --to earliest     | worker    | manager
+        groups skip             | risk --topic orders                   | worker    | manager
         groups delete           | risk                                  | worker    | manager
         clients                 |                                       | reader    | monitor
         clients list            | --topic orders                        | reader    | monitor
@@ -124,6 +125,7 @@ class VerbAccessSystemTest implements TransactionListener
         cluster health          | --wait 1m                             | reader    | monitor
         cluster drain           | b0                                    | mighty    | admin
         cluster resume          | b0                                    | mighty    | admin
+        cluster remove          | b0                                    | reader    | admin | COMMAND_INVALID
         cluster add-member      | r0 MEMBER                             | mighty    | admin
         cluster promote-member  | r0 2                                  | mighty    | admin | MEMBER_BEHIND
         cluster remove-member   | r0 2                                  | mighty    | admin

@@ -2,11 +2,11 @@ package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.KeyQueues;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
-import io.perigee.client.internal.shared.KeyRoute;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.server.terminal.CommandException;
@@ -79,8 +79,9 @@ public record TestMessage(String topic, String key, String tag, String body)
                 return new Queue(route.stream().filter((it) -> it.isMaster() && Permission.isWritable(it.permission()))
                     .findFirst().orElse(route.get(0)).name(), 0);
             }
-            return KeyRoute.select(key, route.stream().flatMap((broker) ->
-                IntStream.range(0, broker.writeQueueCount()).mapToObj((id) -> new Queue(broker.name(), id))).toList());
+            final List<Queue> queues = route.stream().flatMap((broker) ->
+                IntStream.range(0, broker.writeQueueCount()).mapToObj((id) -> new Queue(broker.name(), id))).toList();
+            return queues.get(KeyQueues.indexOf(key, queues.size()));
         }
     }
 }

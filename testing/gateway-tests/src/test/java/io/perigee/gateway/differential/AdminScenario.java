@@ -128,7 +128,8 @@ final class AdminScenario extends AdminSteps implements Scenario
         // Perigee refuses counts that hide messages from consumers.
         final int readCount = Math.max(run.pick(1, 2, 2, 3), null == config ? 1 : config.getReadQueueNums());
         final TopicConfig next =
-            new TopicConfig(topic, readCount, Math.min(readCount, run.pick(1, 2, 2, 3)), run.pick(6, 6, 6, 6, 6, 4, 2, 0));
+            new TopicConfig(topic, readCount, Math.min(readCount, run.pick(1, 2, 2, 3)),
+                run.pick(6, 6, 6, 6, 6, 4, 2, 0));
         next.setOrder(0 == run.random().nextInt(8));
         final int attributes = run.random().nextInt(10);
         if (0 == attributes)

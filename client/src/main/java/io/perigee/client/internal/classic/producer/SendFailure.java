@@ -79,19 +79,29 @@ final class SendFailure
             " bytes: " + describe(ErrorCode.MESSAGE_TOO_LARGE));
     }
 
-    /** A batch has one queue, and each last value belongs in that of its key. */
-    static MQClientException spansQueues(final String topic)
+    /** The refusal of a last value that would not reach the broker or the queue of its key; null for other sends. */
+    static MQClientException misplaced(final SendOperation send)
+    {
+        if (send.spansQueues())
+        {
+            return spansQueues(send.route().topic());
+        }
+        final MessageQueue ofKey = send.queueAtOtherBroker();
+        return null == ofKey ? null : keyAtOtherBroker(ofKey);
+    }
+
+    private static MQClientException spansQueues(final String topic)
     {
         return causedBy(ErrorCode.REQUEST_INVALID, new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the keys of " +
             "a batch for the last-value topic " + topic + " belong to several queues. Send the messages one by one, " +
             "or group them by KeyQueues.indexOf. (" + ErrorCode.REQUEST_INVALID.label() + ")"));
     }
 
-    static MQClientException keyAtOtherBroker(final MessageQueue named, final MessageQueue ofKey)
+    private static MQClientException keyAtOtherBroker(final MessageQueue ofKey)
     {
         return causedBy(ErrorCode.KEY_AT_OTHER_BROKER, new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
-            "a key of the last-value topic " + named.getTopic() + " belongs to broker " + ofKey.getBrokerName() +
-            ", not to " + named.getBrokerName() + ". Send it without a queue or selector. (" +
+            "a key of the last-value topic " + ofKey.getTopic() + " belongs to broker " + ofKey.getBrokerName() +
+            ", but the send names another one. Send it without a queue or selector. (" +
             ErrorCode.KEY_AT_OTHER_BROKER.label() + ")"));
     }
 

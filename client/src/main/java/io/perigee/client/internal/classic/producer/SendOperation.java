@@ -192,20 +192,17 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return message;
     }
 
-    /** The refusal of a last value that would not reach the broker or the queue of its key; null for other sends. */
-    Exception misplacement()
+    /** Whether it is a batch of last values that names no queue, and whose keys belong to several. */
+    boolean spansQueues()
     {
-        if (!isLastValue())
-        {
-            return null;
-        }
-        final List<MessageQueue> queues = route.known().list();
-        if (null == queue)
-        {
-            return message.spansQueues(queues) ? SendFailure.spansQueues(route.topic()) : null;
-        }
-        final MessageQueue other = takesAnyBroker ? null : message.queueBesides(queue.getBrokerName(), queues);
-        return null == other ? null : SendFailure.keyAtOtherBroker(queue, other);
+        return isLastValue() && null == queue && message.spansQueues(route.known().list());
+    }
+
+    /** The queue of a last value's key, if the send names another broker; otherwise null. */
+    MessageQueue queueAtOtherBroker()
+    {
+        return !isLastValue() || null == queue || takesAnyBroker ?
+            null : message.queueBesides(queue.getBrokerName(), route.known().list());
     }
 
     private boolean isLastValue()

@@ -77,7 +77,7 @@ final class SendRouter
     /** Returns false if there is no broker for the send, which has failed then. */
     private boolean choose(final SendOperation send)
     {
-        final Exception misplacement = send.misplacement();
+        final Exception misplacement = SendFailure.misplaced(send);
         if (null != misplacement)
         {
             send.completeExceptionally(misplacement);
