@@ -72,7 +72,7 @@ public final class BrokerGroups
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
         losses = new Reports(loop);
         failures = new Reports(loop);
-        readers = new QueueReaders(context, session, memory, (line) -> reportLoss(line, line));
+        readers = new QueueReaders(context, session, memory, this::reportLoss);
         staleOffsets = new StaleOffsets(loop, session, readers);
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
         loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
@@ -94,8 +94,8 @@ public final class BrokerGroups
         return readers;
     }
 
-    /** Log that consumers skip messages, unless the subject was logged lately. */
-    public void reportLoss(final String subject, final String line)
+    /** Log that consumers miss messages, unless the subject was logged lately. */
+    private void reportLoss(final String subject, final String line)
     {
         losses.add(subject, broker.name() + ": " + line);
     }

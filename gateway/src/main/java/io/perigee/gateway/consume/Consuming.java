@@ -55,7 +55,7 @@ public final class Consuming
     public void addRequests(final HandlerTable requests)
     {
         requests.atBroker(RequestCode.GET_CONSUMER_LIST_BY_GROUP, Need.right(Right.GROUPS, GROUP), this::listMembers);
-        new HeldPulls(loop, cluster, brokers::get).addRequests(requests);
+        new HeldPulls(loop, cluster, locks, brokers::get).addRequests(requests);
         new Offsets(brokers::get).addRequests(requests);
         locks.addRequests(requests);
         retries.addRequests(requests);

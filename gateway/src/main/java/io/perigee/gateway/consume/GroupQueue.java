@@ -107,6 +107,12 @@ public final class GroupQueue
         return !hasPull ? NONE : NONE == resetOffset ? reachedOffset : resetOffset;
     }
 
+    /** Whether the broker has an offset of the group, as of its last answer. */
+    boolean hasOffset()
+    {
+        return null != stored && NONE != stored.queueOffset();
+    }
+
     void onPulled(final long offset, final long nextOffset)
     {
         reachedOffset = isAhead(offset) ? reachedOffset : Math.max(reachedOffset, nextOffset);

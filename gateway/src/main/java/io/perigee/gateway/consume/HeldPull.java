@@ -197,17 +197,67 @@ final class HeldPull
         {
             moveTo(reader.minOffset());
         }
-        else if (resetOffset < 0 && isPastRemovedMessages())
+        else if (resetOffset >= 0)
         {
-            returnFromEnd();
+            moveUnlessHeld(resetOffset);
         }
         else if (movedOffset >= 0)
         {
-            moveUnlessHeld(movedOffset);
+            followReader(hasGroup);
         }
         else
         {
             deliver();
+        }
+    }
+
+    /** The offset of the pull is not in the queue. */
+    private void followReader(final boolean hasGroup)
+    {
+        if (isPastRemovedMessages())
+        {
+            returnFromEnd();
+        }
+        else if (reader.removedCount() > 0)
+        {
+            passRemoved(hasGroup);
+        }
+        else
+        {
+            moveTo(reader.movedOffset());
+        }
+    }
+
+    /**
+     * An orderly or lite pull consumer would not show the gap to its application, so its pull fails. A group without an
+     * offset only starts at 0.
+     */
+    private void passRemoved(final boolean hasGroup)
+    {
+        final boolean isStart = 0 == offset && (!hasGroup || !groupQueue.hasOffset()) && !client.hasPulled();
+        final boolean needsAll = has(LITE) || pulls.locks.isLocked(request.broker(), key.group(), key.queue());
+        if (!isStart && hasGroup && needsAll && !reader.skipsGaps())
+        {
+            awaitOperator();
+            return;
+        }
+        if (!isStart)
+        {
+            reader.reportRemoved(key.group());
+        }
+        moveTo(reader.movedOffset());
+    }
+
+    /** The client first gets the offset after the messages that do not match, so that it commits that. */
+    private void awaitOperator()
+    {
+        if (reader.offset() > offset)
+        {
+            reply(Command.response(ResultCode.PULL_RETRY_IMMEDIATELY, "no message matches"), reader.offset());
+        }
+        else
+        {
+            throw reader.reportWait(null == groupQueue ? "" : key.group());
         }
     }
 
@@ -254,7 +304,11 @@ final class HeldPull
 
     private void deliver()
     {
-        if (null == reader.peek())
+        if (null == reader.peek() && reader.isAtDamage())
+        {
+            awaitOperator();
+        }
+        else if (null == reader.peek())
         {
             awaitMessages();
         }

@@ -35,6 +35,7 @@ final class HeldPulls
 
     final Loop loop;
     final Cluster cluster;
+    final QueueLocks locks;
 
     private final Function<Broker, BrokerGroups> brokers;
     /** By owner, the oldest first. */
@@ -43,10 +44,12 @@ final class HeldPulls
     private final Budget budget = new Budget(MAX_HELD);
     private boolean isLibraryReported;
 
-    HeldPulls(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
+    HeldPulls(
+        final Loop loop, final Cluster cluster, final QueueLocks locks, final Function<Broker, BrokerGroups> brokers)
     {
         this.loop = loop;
         this.cluster = cluster;
+        this.locks = locks;
         this.brokers = brokers;
         loop.every(SCAN_INTERVAL_MS, this::scan);
     }

@@ -13,6 +13,7 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.HandlerTable;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.QueueName;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
@@ -61,6 +62,11 @@ final class QueueLocks
     boolean hasLocks(final String group)
     {
         return locks.keySet().stream().anyMatch((key) -> group.equals(key.group));
+    }
+
+    boolean isLocked(final Broker broker, final String group, final QueueName queue)
+    {
+        return locks.containsKey(new Key(broker, group, queue.topic(), queue.queueId()));
     }
 
     private void lock(final Request request)

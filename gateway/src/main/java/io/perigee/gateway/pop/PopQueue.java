@@ -223,29 +223,28 @@ final class PopQueue
         removeFrom(0);
     }
 
-    private StoredMessage peek(final Object owner, final Filter newFilter)
+    /** The queue waits at a damaged message, and for an orderly pop also at removed ones. */
+    private StoredMessage peek(final Pop pop, final Filter newFilter)
     {
+        if (null != reader && pop.isOrderly && reader.removedCount() > 0 && !reader.skipsGaps())
+        {
+            reader.reportWait(topic.group);
+            return null;
+        }
         if (null != reader && reader.movedOffset() >= 0)
         {
-            if (reader.isCut())
-            {
-                group.onCut(reader.movedOffset());
-            }
-            else if (reader.movedOffset() > reader.offset())
-            {
-                topic.groups.reportLoss(topic.group + ' ' + name, "group '" + topic.group + "' skips the offsets " +
-                    reader.offset() + " to " + (reader.movedOffset() - 1) + " in " + name + ", which were deleted (" +
-                    ErrorCode.OFFSET_TOO_SMALL.label() + "): consume faster, or retain messages for longer");
-            }
-            restartAt(reader.movedOffset());
-            removeFrom(startOffset);
+            followMove();
         }
         if (null == reader || !newFilter.equals(filter))
         {
             restartAt(nextOffset());
             filter = newFilter;
-            reader = topic.groups.readers().open(owner, name, filter, startOffset);
+            reader = topic.groups.readers().open(pop.owner, name, filter, startOffset);
             reader.listen(topic::serve);
+        }
+        if (reader.isAtDamage())
+        {
+            reader.reportWait(topic.group);
         }
 
         try
@@ -258,6 +257,20 @@ final class PopQueue
             group.reload();
             throw ex;
         }
+    }
+
+    private void followMove()
+    {
+        if (reader.isCut())
+        {
+            group.onCut(reader.movedOffset());
+        }
+        else if (reader.removedCount() > 0)
+        {
+            reader.reportRemoved(topic.group);
+        }
+        restartAt(reader.movedOffset());
+        removeFrom(startOffset);
     }
 
     /** By offset, because a batch acknowledgement counts from the first message of a response. */
@@ -286,12 +299,12 @@ final class PopQueue
     private boolean hasMessage(final Pop pop, final Filter newFilter, final long nowNs)
     {
         return isRepeatedBy(pop) || !byTime.isEmpty() && byTime.first().isVisible(nowNs) ||
-            null != peek(pop.owner, newFilter) && topic.invisibleBytes.hasRoom(topic);
+            null != peek(pop, newFilter) && topic.invisibleBytes.hasRoom(topic);
     }
 
     private void deliverNew(final Pop pop, final Filter newFilter)
     {
-        StoredMessage message = peek(pop.owner, newFilter);
+        StoredMessage message = peek(pop, newFilter);
         while (null != message && pop.hasRoom() && topic.invisibleBytes.hasRoom(topic))
         {
             final Delivered delivered = new Delivered(message, topic.loop.epochMs());

@@ -5,6 +5,7 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueRead;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,8 @@ public final class QueueReadAhead implements QueueRead.Listener
     private static final int WINDOW_BYTES = 256 * 1024;
     private static final int OBJECT_BYTES = 1024;
     private static final long MISSING_TOPIC_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Between two attempts to read a damaged message, and between two reports of a wait. */
+    private static final long WAIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueName name;
     private final ReadSession pulls;
@@ -41,6 +44,10 @@ public final class QueueReadAhead implements QueueRead.Listener
     private boolean isUnreported;
     private long movedOffset = GroupOffset.NONE;
     private RuntimeException failure;
+    private long damagedOffset = GroupOffset.NONE;
+    /** Where that message lies at the broker. */
+    private String damage;
+    private long reportDueNs;
 
     QueueReadAhead(
         final ReadSession pulls,
@@ -59,6 +66,7 @@ public final class QueueReadAhead implements QueueRead.Listener
         memory.addReader(owner, footprintBytes);
         read.returnTo(offset);
         pauseEndNs = pulls.nowNs;
+        reportDueNs = pulls.nowNs;
     }
 
     /** The listener runs when messages have arrived or were skipped, and when the reader has ended. Null for none. */
@@ -99,7 +107,7 @@ public final class QueueReadAhead implements QueueRead.Listener
     /** Whether it has no message yet, although the queue may have one. */
     public boolean isLoading()
     {
-        return messages.isEmpty() &&
+        return messages.isEmpty() && !isAtDamage() && 0 == removedCount() &&
             (null == queue ? pulls.nowNs - pauseEndNs >= 0 : read.nextOffset() < maxOffset());
     }
 
@@ -146,6 +154,49 @@ public final class QueueReadAhead implements QueueRead.Listener
     public boolean isCut()
     {
         return isCut && movedOffset() >= 0;
+    }
+
+    /** Whether the next message is damaged. The reader continues by itself after a repair. */
+    public boolean isAtDamage()
+    {
+        return messages.isEmpty() && movedOffset < 0 && damagedOffset >= 0 && damagedOffset == read.nextOffset();
+    }
+
+    /** How many messages retention has removed from the offset of the reader on. */
+    public long removedCount()
+    {
+        return isCut || offset() < 0 ? 0 : Math.max(0, movedOffset() - offset());
+    }
+
+    /** Whether even a consumer that needs each message continues after removed ones. */
+    public boolean skipsGaps()
+    {
+        return pulls.reads.skipsGaps();
+    }
+
+    /** A group waits at the damaged or removed messages. Reports that to the broker and the log, and returns why. */
+    public PerigeeException reportWait(final String group)
+    {
+        final ErrorCode reason = isAtDamage() ? ErrorCode.WAITS_AT_DAMAGE : ErrorCode.WAITS_AT_GAP;
+        final PerigeeException wait = new PerigeeException(reason, "offset " + offset() + " of " + name +
+            (isAtDamage() ? ", " + damage : "") + "; " +
+            new WaitingQueue(group, name.topic(), name.queueId(), offset(), reason).fix());
+        if (pulls.nowNs - reportDueNs >= 0)
+        {
+            reportDueNs = pulls.nowNs + WAIT_INTERVAL_NS;
+            pulls.reads.reportWait(read, group, reason);
+            pulls.onGap.accept(group + ' ' + name + reason, "group '" + group + "': " + wait.describe());
+        }
+        return wait;
+    }
+
+    /** A group continues after the removed messages. Reports that to the broker and the log. */
+    public void reportRemoved(final String group)
+    {
+        pulls.reads.reportSkipped(read, group, removedCount());
+        pulls.onGap.accept(group + ' ' + name, "group '" + group + "' skips the offsets " + offset() + " to " +
+            (movedOffset - 1) + " in " + name + ", which were deleted (" + ErrorCode.OFFSET_TOO_SMALL.label() +
+            "): consume faster, or retain messages for longer");
     }
 
     public void close()
@@ -203,6 +254,7 @@ public final class QueueReadAhead implements QueueRead.Listener
     @Override
     public void onMessage(final RecordView message)
     {
+        damagedOffset = GroupOffset.NONE;
         messages.add(new StoredMessage(name.topic(), pulls.replica, message));
         memory.onBuffered(this, read.keptBytes(), read.keptBytes() + message.length());
     }
@@ -230,10 +282,19 @@ public final class QueueReadAhead implements QueueRead.Listener
     @Override
     public void onDamaged(final long offset, final long position, final String file)
     {
-        read.onMoved(offset + 1);
-        pulls.onDamage.accept("consumers skip offset " + offset + " in " + name + ": the message is damaged at " +
-            "position " + position + " in " + file + " (" + ErrorCode.CORRUPT.label() + "). " +
-            ErrorCode.CORRUPT.hint());
+        damage = "at position " + position + " in " + file;
+        if (skipsGaps())
+        {
+            read.onMoved(offset + 1);
+            pulls.onGap.accept(damage, "consumers skip offset " + offset + " in " + name +
+                ": the message is damaged " + damage + " (" + ErrorCode.CORRUPT.label() + "). " +
+                ErrorCode.CORRUPT.hint());
+        }
+        else
+        {
+            damagedOffset = offset;
+            pause(WAIT_INTERVAL_NS);
+        }
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The readers of one broker, with sessions for each SQL filter that is in use.
@@ -23,19 +23,19 @@ public final class QueueReaders
     private final ClientContext context;
     private final GroupSession requests;
     private final ReadAhead memory;
-    private final Consumer<String> onDamage;
+    private final BiConsumer<String, String> onGap;
     private final Budget filters = new Budget(MAX_FILTERS);
     /** A listener may open a session during the poll. */
     private final List<Entry> sessions = new CopyOnWriteArrayList<>();
 
-    /** @param onDamage gets a line for each damaged message that a reader skips. */
+    /** @param onGap gets a subject and a line when a reader waits at missing messages, or skips them. */
     public QueueReaders(
         final ClientContext context,
         final GroupSession requests,
         final ReadAhead memory,
-        final Consumer<String> onDamage)
+        final BiConsumer<String, String> onGap)
     {
-        this.onDamage = onDamage;
+        this.onGap = onGap;
         this.context = context;
         this.requests = requests;
         this.memory = memory;
@@ -100,7 +100,7 @@ public final class QueueReaders
                 ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
         }
 
-        final ReadSession pulls = new ReadSession(context, requests, sql, onDamage);
+        final ReadSession pulls = new ReadSession(context, requests, sql, onGap);
         sessions.add(new Entry(owner, sql, pulls));
         filters.take(owner, null == sql ? 0 : 1);
         return pulls;

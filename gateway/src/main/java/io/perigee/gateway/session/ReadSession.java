@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * A session on the delivery lane, with the replica that the {@link GroupSession} uses. It carries the pulls of
@@ -24,7 +24,7 @@ final class ReadSession
 
     final GroupSession requests;
     final QueueReads reads;
-    final Consumer<String> onDamage;
+    final BiConsumer<String, String> onGap;
     final Set<QueueReadAhead> readers = new LinkedHashSet<>();
     /** Completes when the broker has accepted the filter for the first time, or has refused it. */
     final CompletableFuture<Void> accepted = new CompletableFuture<>();
@@ -41,9 +41,9 @@ final class ReadSession
         final ClientContext context,
         final GroupSession requests,
         final String sql,
-        final Consumer<String> onDamage)
+        final BiConsumer<String, String> onGap)
     {
-        this.onDamage = onDamage;
+        this.onGap = onGap;
         this.requests = requests;
         reads = QueueReads.of(context, sql);
         nowNs = context.nanoClock().nanoTime();

@@ -1,9 +1,14 @@
 package io.perigee.gateway;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.journal.JournalContext;
+import io.perigee.process.Await;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,18 +18,20 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static io.perigee.gateway.RawConsumer.messages;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(60)
 class DamagedMessageTest
 {
     @Test
-    void shouldContinueAfterDamagedMessageAndLogItOnce(@TempDir final Path data) throws Exception
+    void shouldWaitAtDamagedMessageUntilTheGroupIsReset(@TempDir final Path data) throws Exception
     {
         final List<String> notices = new CopyOnWriteArrayList<>();
         try (GatewayFixture fixture = new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data)
@@ -42,12 +49,50 @@ class DamagedMessageTest
                 segment.write(ByteBuffer.wrap(new byte[]{ 1 }), 150_000);
             }
 
-            assertEquals(2, messages(consumer.raw.call(consumer.pull(1))).get(0).getQueueOffset());
+            final Command refused = consumer.raw.call(consumer.pull(1));
+            assertTrue(refused.remark().contains("PG-2120"), refused.remark());
             final Command pop = consumer.request(RequestCode.POP_MESSAGE)
                 .with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", 20_000);
             assertEquals(0, messages(consumer.raw.call(pop)).get(0).getQueueOffset());
+            assertEquals(ResultCode.POLLING_TIMEOUT, consumer.raw.call(consumer.request(RequestCode.POP_MESSAGE)
+                .with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", 1_500)).code());
+            assertTrue(fixture.admin(Admin::listWaitingQueues)
+                .contains(new WaitingQueue(consumer.group, consumer.topic, 0, 1, ErrorCode.WAITS_AT_DAMAGE)));
+            assertEquals(1, notices.stream().filter((notice) -> notice.contains("skip " + consumer.group)).count());
+
+            consumer.reset(2);
             assertEquals(2, messages(consumer.raw.call(pop)).get(0).getQueueOffset());
-            assertEquals(1, notices.stream().filter((notice) -> notice.contains("PG-2106")).count());
+        }
+    }
+
+    @Test
+    void shouldLetOnlyAnOrderlyConsumerWaitAtRemovedMessages(@TempDir final Path data) throws Exception
+    {
+        final List<String> notices = new CopyOnWriteArrayList<>();
+        try (GatewayFixture fixture = new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data)
+            .set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10)
+            .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20).set(JournalContext.RETENTION_LENGTH, 4L << 20),
+            (gateway) -> gateway.noticeHandler(notices::add));
+            RawConsumer consumer = new RawConsumer(fixture))
+        {
+            consumer.join("CONSUME_PASSIVELY");
+            consumer.produce("a", "a");
+            assertEquals(ResultCode.SUCCESS, consumer.commit(1));
+            Await.until(() ->
+            {
+                consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
+                return fixture.admin((admin) -> admin.queueOffsets(consumer.topic, 0)).minOffset() > 1;
+            });
+            final Map<String, Object> lock = Map.of("consumerGroup", consumer.group, "clientId", "raw",
+                "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0)));
+
+            consumer.raw.call(Command.request(RequestCode.LOCK_BATCH_MQ).json(lock));
+            final Command refused = consumer.raw.call(consumer.pull(1));
+            assertTrue(refused.remark().contains("perigee groups skip " + consumer.group), refused.remark());
+
+            consumer.raw.call(Command.request(RequestCode.UNLOCK_BATCH_MQ).json(lock));
+            assertEquals(ResultCode.PULL_OFFSET_MOVED, consumer.raw.call(consumer.pull(1)).code());
+            assertEquals(1, notices.stream().filter((notice) -> notice.contains("skips the offsets 1 to")).count());
         }
     }
 }

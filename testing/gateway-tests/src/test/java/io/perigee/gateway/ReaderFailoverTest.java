@@ -56,7 +56,8 @@ class ReaderFailoverTest
         final ClientContext context = client.context();
         final Publisher publisher = client.addIdempotentPublisher(QUEUE.topic(), "b0", 0);
         final GroupSession session = new GroupSession(context, "b0", () -> {});
-        final QueueReaders readers = new QueueReaders(context, session, new ReadAhead(() -> false), Assertions::fail);
+        final QueueReaders readers =
+            new QueueReaders(context, session, new ReadAhead(() -> false), (subject, line) -> Assertions.fail(line));
         final QueueReadAhead reader = readers.open(this, QUEUE, filter, 0);
         reader.listen(() -> drain(reader));
         cluster.poll(client, () -> publisher.poll() +

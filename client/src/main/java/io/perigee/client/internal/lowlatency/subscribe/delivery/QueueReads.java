@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.GapPolicy;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
@@ -27,6 +28,7 @@ public final class QueueReads extends PullStream<QueueRead>
 
     private final TopicFilter filter;
     private final NanoClock clock;
+    private final boolean skipsGaps;
     private final SubscriberProxy requests;
     private final Long2ObjectHashMap<QueueRead> reads = new Long2ObjectHashMap<>();
     private final LongArrayQueue unsentStops = new LongArrayQueue();
@@ -41,6 +43,7 @@ public final class QueueReads extends PullStream<QueueRead>
             new TopicSelection[]{new TopicSelection(filter, new TagFilter(Set.of()), 0)}, List.of(), null, false);
         this.filter = filter;
         this.clock = context.nanoClock();
+        this.skipsGaps = GapPolicy.SKIP == context.get(ClientContext.GAPS);
         this.requests = new SubscriberProxy(session);
         session.bulk(!hasSql());
     }
@@ -124,6 +127,24 @@ public final class QueueReads extends PullStream<QueueRead>
             unsentStops.addLong(read.pull().id());
         }
         read.pull().end();
+    }
+
+    /** Whether the client's settings let all readers continue after missing messages. */
+    public boolean skipsGaps()
+    {
+        return skipsGaps;
+    }
+
+    /** Report to the broker why a group waits at the offset of a read, if the link has room. */
+    public void reportWait(final QueueRead read, final String group, final ErrorCode reason)
+    {
+        requests.reportWait(read, group, reason);
+    }
+
+    /** The same for messages that it has skipped. */
+    public void reportSkipped(final QueueRead read, final String group, final long count)
+    {
+        requests.reportSkipped(read, group, count);
     }
 
     /** Free the list of tags of a read that has ended, or whose topic gets another id. */
