@@ -304,9 +304,9 @@ public final class Searcher implements Duty
         {
             return false;
         }
-        if (lookup.isDamaged())
+        if (lookup.isDamaged() || lookup.hasLost())
         {
-            return answer(ErrorCode.INDEX_NOT_READY);
+            return answer(lookup.isDamaged() ? ErrorCode.INDEX_NOT_READY : ErrorCode.CORRUPT);
         }
 
         search.isCut = lookup.isCut();

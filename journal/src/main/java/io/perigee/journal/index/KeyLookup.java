@@ -40,6 +40,7 @@ public final class KeyLookup
     private long indexedPosition;
     private boolean isCut;
     private boolean isDamaged;
+    private boolean hasLost;
 
     KeyLookup(final KeyIndex index, final MessageReader reader, final RepairingReader repairing)
     {
@@ -86,6 +87,7 @@ public final class KeyLookup
         candidates = 0;
         isCut = false;
         isDamaged = false;
+        hasLost = false;
         before = Long.MAX_VALUE;
         indexedPosition = index.indexedPosition();
         return this;
@@ -181,6 +183,12 @@ public final class KeyLookup
         return isDamaged;
     }
 
+    /** Whether the index names a message of the key that is damaged, and that no replica has. */
+    public boolean hasLost()
+    {
+        return hasLost;
+    }
+
     /** The largest entry of the key before the last result. */
     private long bound(final KeyIndexRun run)
     {
@@ -192,7 +200,9 @@ public final class KeyLookup
     {
         if (reader.verifiedAt(before) <= 0 || !reader.message().isAtMessage())
         {
-            isDamaged |= RepairingReader.REPAIRING == repairing.readAround(before);
+            final int result = repairing.readAround(before);
+            isDamaged |= RepairingReader.REPAIRING == result;
+            hasLost |= RepairingReader.LOST == result;
             return false;
         }
         final RecordView message = reader.message().view();
