@@ -361,7 +361,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
             @Override
             public int maxReconsumeCount()
             {
-                return maxReconsumeTimes < 0 ? DEFAULT_RETRIES : maxReconsumeTimes;
+                return maxReconsumeTimes < 0 ? defaultRetries() : maxReconsumeTimes;
             }
 
             @Override
@@ -403,5 +403,11 @@ abstract class PushConsumerSettings extends ConsumerSettings
         {
             throw new MQClientException(name + " is " + value + " but must be 1 or more, or -1 for no limit", null);
         }
+    }
+
+    /** A broadcast message has no dead letter, so its last retry would lose it. */
+    private int defaultRetries()
+    {
+        return isBroadcasting() ? Integer.MAX_VALUE : DEFAULT_RETRIES;
     }
 }

@@ -11,8 +11,8 @@ public enum ConsumeOrderlyStatus
      */
     SUCCESS,
     /**
-     * All messages since the last commit are to be retried later. This status is meant for listeners that turn
-     * automatic commit off.
+     * All messages since the last commit are to be retried later. With automatic commit, those are the messages of
+     * this call.
      */
     ROLLBACK,
     /**

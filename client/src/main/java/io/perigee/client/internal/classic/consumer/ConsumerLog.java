@@ -238,11 +238,15 @@ final class ConsumerLog
             ": it is damaged, at position " + position + " in " + file + " of the broker");
     }
 
-    /** A message that the listener has failed on does not come again. */
-    void onDropped(final FailedMessage failed)
+    /** The listener of a broadcasting consumer has failed on a message. */
+    void onBroadcastFailed(final FailedMessage failed, final boolean isDropped)
     {
-        warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
-            name(failed.window().queue()) + ", which is lost for this consumer: broadcast messages are not retried");
+        if (isDropped || 0 == failed.message().message().getReconsumeTimes())
+        {
+            warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
+                name(failed.window().queue()) + (isDropped ? ", which is lost for this consumer" :
+                ", and retries it every 5 s: setMaxReconsumeTimes limits that"));
+        }
     }
 
     /** The broker has answered for a message that the listener has failed on. */

@@ -32,7 +32,8 @@ final class FailedMessages
     private final boolean isBroadcasting;
 
     /**
-     * @param isBroadcasting whether each member gets all messages. The broker takes none back then: they are dropped.
+     * @param isBroadcasting whether each member gets all messages. The broker takes none back then: they are retried
+     *                       here, and dropped only at a limit that the application has set.
      */
     FailedMessages(
         final ConsumerLog log, final DeadLetterCopies copies, final int maxReconsumeCount, final boolean isBroadcasting)
@@ -69,8 +70,10 @@ final class FailedMessages
         {
             if (isBroadcasting && !failed.window().isDropped())
             {
-                log.onDropped(failed);
-                failed.window().onSentBack(failed, true);
+                final boolean isSpent =
+                    failed.delayLevel() < 0 || failed.message().message().getReconsumeTimes() >= maxReconsumeCount;
+                log.onBroadcastFailed(failed, isSpent);
+                failed.window().onSentBack(failed, isSpent);
                 workCount++;
             }
             else

@@ -386,10 +386,11 @@ class BrokerConsumerTest
     {
         System.setProperty(OFFSETS_DIRECTORY_PROPERTY, directory.toString());
         settings.setMessageModel(MessageModel.BROADCASTING);
+        settings.setMaxReconsumeTimes(0);
         try
         {
             final List<String> warnings = warnings(this::consumeAsBroadcasting);
-            assertEquals(1, warnings.stream().filter((text) -> text.contains("broadcast messages are not")).count());
+            assertEquals(1, warnings.stream().filter((text) -> text.contains("lost for this consumer")).count());
         }
         finally
         {

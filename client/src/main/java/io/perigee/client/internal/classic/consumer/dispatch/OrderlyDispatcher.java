@@ -219,11 +219,6 @@ public final class OrderlyDispatcher implements MessageDispatcher
                 return 0;
 
             case ROLLBACK:
-                if (context.isAutoCommit())
-                {
-                    line.succeeded(batch, true);
-                    return 0;
-                }
                 line.rolledBack(batch);
                 return pauseMs(context);
 
