@@ -77,7 +77,7 @@ class AccessFramesTest extends AccessFixture
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|RunAck|GroupMembers|GroupInfo|" +
         "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
-        ".*Notice|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
+        ".*Notice|WaitList|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
     private long timer;
@@ -317,6 +317,7 @@ class AccessFramesTest extends AccessFixture
         return Stream.of(
             new Case("LatencyQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new LatencyQueryEncoder()))),
             new Case("SettingsQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new SettingsQueryEncoder()))),
+            new Case("WaitQuery", "client", ONLY, (t, c) -> c.send(c.begin(new WaitQueryEncoder()))),
             new Case("ClientQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new ClientQueryEncoder()))),
             new Case("ClientDisconnect", "admin", ONLY, (t, c) ->
                 c.send(c.begin(new ClientDisconnectEncoder()).clientId("").hostName("").user(""))),
@@ -359,7 +360,6 @@ class AccessFramesTest extends AccessFixture
             new Case("WindowRequest", "client", ONLY, (t, c) -> c.send(c.begin(new WindowRequestEncoder()))),
             new Case("PassRequest", "client", ONLY, (t, c) -> c.send(c.begin(new PassRequestEncoder()))),
             new Case("GapReport", "client", ONLY, (t, c) -> c.send(c.begin(new GapReportEncoder()).groupName(""))),
-            new Case("WaitQuery", "client", ONLY, (t, c) -> c.send(c.begin(new WaitQueryEncoder()))),
             new Case("DirectReport", "client", ONLY, (t, c) -> c.send(c.begin(new DirectReportEncoder()))),
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->
                 c.send(c.begin(new SnapshotFetchEncoder()))),

@@ -121,13 +121,18 @@ public record BrokerMetrics(
         out.series("_count").label("stage", stage).count(count);
     }
 
+    /** Each metric also has a series without a group, so that its absence shows. */
     private static void writeGaps(final MetricsWriter out, final ReaderGaps gaps)
     {
-        out.metric("perigee_reader_waiting", "1 while a reader waits in a queue, because it would skip messages.");
+        out.metric("perigee_reader_waiting", "1 while a reader waits in a queue, because it would skip messages.")
+            .series().value(0);
         gaps.waits().forEach((wait) -> out.series().label("group", wait.group()).label("topic", wait.topic())
             .label("queue", wait.queueId()).label("cause", wait.cause()).value(1));
-        out.metric("perigee_reader_skipped_messages_total", "Removed or damaged messages that readers have skipped.");
-        gaps.skippedMessages().forEach((group, count) -> out.series().label("group", group).value(count.longValue()));
+        final Map<String, Long> skipped = gaps.skippedMessages();
+        out.metric("perigee_reader_skipped_messages_total", "Removed or damaged messages that readers have skipped.")
+            .series().value(skipped.getOrDefault("", 0L).longValue());
+        skipped.keySet().stream().filter((group) -> !group.isEmpty())
+            .forEach((group) -> out.series().label("group", group).value(skipped.get(group).longValue()));
     }
 
     private static void writeServices(final MetricsWriter out, final List<ServiceMonitor.State> services)

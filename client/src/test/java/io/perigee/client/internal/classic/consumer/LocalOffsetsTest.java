@@ -53,7 +53,7 @@ class LocalOffsetsTest
     }
 
     @Test
-    void shouldStartAnewWithoutAValidFile() throws Exception
+    void shouldRefuseADamagedFile() throws Exception
     {
         store(TestRecords.TOPIC_ID);
         final Path file = directory.resolve("127.0.0.1@a_b/group/offsets");
@@ -61,10 +61,8 @@ class LocalOffsetsTest
         for (final String damaged : new String[]{"", text.replace("42", "43"), text.substring(1), "x"})
         {
             Files.writeString(file, damaged);
-            try (LocalOffsets offsets = open(CLIENT))
-            {
-                assertEquals(-1, offsets.offset(QUEUE));
-            }
+            assertTrue(assertThrows(MQClientException.class, () -> open(CLIENT)).getMessage().contains("Restore"));
+            assertEquals(damaged, Files.readString(file));
         }
         Files.writeString(file, text);
         try (LocalOffsets offsets = open(CLIENT))

@@ -1,0 +1,138 @@
+package io.perigee.server.command;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.process.Await;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.Servers;
+import io.perigee.server.metrics.HttpAnswer;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** No command succeeds after it has left a message out. */
+@Tag("system")
+@Timeout(120)
+class GapsSystemTest
+{
+    private static final String READ = "sub orders --until end --raw";
+
+    @TempDir
+    private Path directory;
+    private PerigeeServer server;
+
+    @BeforeEach
+    void start()
+    {
+        launch();
+        run("topics create orders --queues 1").expect(ExitCode.OK);
+        for (final String body : List.of("first", "second", "third", "fourth"))
+        {
+            run("pub orders " + body).expect(ExitCode.OK);
+        }
+    }
+
+    @AfterEach
+    void stop()
+    {
+        server.close();
+    }
+
+    @Test
+    void shouldFailAtDamageUntilTheGroupSkipsIt() throws Exception
+    {
+        damage("second", "third");
+        final String data = directory.resolve("data").toString();
+        Commands.run("journal", "verify", data).expect(ExitCode.FAILED);
+        Commands.run("journal", "verify", data, "--quick").expect(ExitCode.OK);
+        launch();
+        assertEquals(List.of("first", "fourth"), run(READ).expect(ExitCode.PARTIAL).lines());
+        assertEquals(List.of("first", "fourth"), run(READ + " --skip-gaps").expect(ExitCode.OK).lines());
+
+        final Commands.Result waiting = run("sub orders --raw --group risk --timeout 3s").expect(ExitCode.PARTIAL);
+        assertEquals(List.of("first"), waiting.lines());
+        assertTrue(waiting.err().contains("perigee groups skip risk --topic orders"), waiting.err());
+        assertTrue(run("groups describe risk").out().contains("PG-2120"));
+        assertTrue(HttpAnswer.get(server.httpAddress(), "/metrics").text()
+            .contains("group=\"risk\",topic=\"orders\",queue=\"0\",cause=\"damage\"} 1"));
+        assertEquals(List.of(), run(READ + " --group risk").expect(ExitCode.PARTIAL).lines());
+
+        run("groups skip risk --topic orders").expect(ExitCode.OK);
+        assertTrue(run("groups skip risk --topic orders").expect(ExitCode.OK).out().contains("at no gap"));
+        assertEquals(List.of("fourth"), run(READ + " --group risk").expect(ExitCode.OK).lines());
+    }
+
+    @Test
+    void shouldCommitOnlyWhatThePipeHasTaken() throws Exception
+    {
+        final Process sub = new ProcessBuilder(
+            ChildCommand.java(List.of(), (READ + " --group risk -n " + server.nameServer()).split(" ")))
+            .redirectError(directory.resolve("err").toFile()).start();
+        try
+        {
+            try (InputStream out = sub.getInputStream())
+            {
+                assertEquals("first\n", new String(out.readNBytes(6), StandardCharsets.US_ASCII));
+                Await.until(() -> isFilled(out));
+            }
+            assertEquals(ExitCode.PARTIAL, sub.waitFor());
+        }
+        finally
+        {
+            sub.destroyForcibly();
+        }
+        assertEquals(List.of("second", "third", "fourth"), run(READ + " --group risk").expect(ExitCode.OK).lines());
+    }
+
+    private static boolean isFilled(final InputStream pipe)
+    {
+        return assertDoesNotThrow(pipe::available) > 0;
+    }
+
+    /** Stops the broker after the messages have left its tail window and its last checkpoint. */
+    private void damage(final String... bodies) throws IOException
+    {
+        run("topics create filler --queues 1").expect(ExitCode.OK);
+        Commands.runWithInput(("x".repeat(100_000) + "\n").repeat(50),
+            "pub", "filler", "--lines", "-", "--quiet", "-n", server.nameServer()).expect(ExitCode.OK);
+        server.close();
+        final Path segment = directory.resolve("data/commitlog/" + "0".repeat(20));
+        final String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
+        try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE))
+        {
+            for (final String body : bodies)
+            {
+                channel.write(ByteBuffer.wrap(new byte[]{'?'}), content.indexOf(body));
+            }
+        }
+    }
+
+    private void launch()
+    {
+        server = Servers.launch(Servers.context(directory.resolve("data")).set(JournalContext.SEGMENT_LENGTH, 1 << 20)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10).set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20));
+    }
+
+    private Commands.Result run(final String line)
+    {
+        return Commands.runAt(server.nameServer(), line.split(" "));
+    }
+}
