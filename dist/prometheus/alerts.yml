@@ -40,6 +40,7 @@ groups:
             and perigee_disk_full and perigee_replica_short_log
             and perigee_log_segments_removed_early_total and perigee_errors_total
             and perigee_corrupt_records_total and perigee_repaired_records_total
+            and perigee_reader_waiting and perigee_reader_skipped_messages_total
             and perigee_transactions_age_seconds and perigee_transactions_given_up_total))
           or (perigee_group_lag_messages unless perigee_group_lag_seconds)
           or (perigee_group_lag_messages unless on (instance, group) perigee_group_expired_messages)

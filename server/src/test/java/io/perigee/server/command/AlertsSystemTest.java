@@ -129,6 +129,9 @@ class AlertsSystemTest
         cases.add("the disk is full", healthy, healthy.with("perigee_disk_full", (value) -> 1), "DiskFull");
         cases.add("a short log", healthy, healthy.with("perigee_replica_short_log", (value) -> 1), "ShortLog");
         cases.add("the disk is gone", healthy, healthy.with("perigee_disk_size_bytes", (bytes) -> 0), "FigureMissing");
+        cases.add("a reader waits", healthy, healthy.with("perigee_reader_waiting", (value) -> 1), "ReaderWaiting");
+        cases.add("a group skips", healthy, healthy.and(new Scrape(Map.of("perigee_reader_skipped_messages_total" +
+            "{job=\"perigee\",instance=\"broker\",group=\"risk\"}", 3.0))), "MessagesSkipped");
         cases.addMissingFigures(healthy);
         targets.put("broker", broker.httpAddress());
         addApplications(broker, applications);
