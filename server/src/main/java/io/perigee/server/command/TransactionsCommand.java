@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.print.QueryResultTable;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
@@ -52,8 +53,9 @@ final class TransactionsCommand implements Callable<Integer>
 
         @Option(
             names = "--older-than",
-            paramLabel = "D",
+            paramLabel = "TIME",
             defaultValue = "10m",
+            converter = DurationConverter.class,
             description = "With --group: leave younger ones to their producer (default: ${DEFAULT-VALUE}).")
         private Duration minAge;
     }
