@@ -6,6 +6,7 @@ import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
@@ -152,6 +153,7 @@ class GroupSystemTest
         };
         final DefaultMQPushConsumer old = consumer("old", server.nameServer(), new ConcurrentHashMap<>());
         final DefaultMQPushConsumer updated = newConsumer(server.nameServer());
+        updated.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
         updated.registerMessageListener(listener);
         updated.start();
         try
