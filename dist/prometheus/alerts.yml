@@ -42,6 +42,7 @@ groups:
             and perigee_corrupt_records_total and perigee_repaired_records_total
             and perigee_reader_waiting and perigee_reader_skipped_messages_total
             and perigee_transactions_age_seconds and perigee_transactions_given_up_total))
+          or (perigee_nameserver_brokers unless perigee_nameserver_away_brokers)
           or (perigee_group_lag_messages unless perigee_group_lag_seconds)
           or (perigee_group_lag_messages unless on (instance, group) perigee_group_expired_messages)
           or (perigee_group_waiting_retries unless (perigee_group_dead_letters and perigee_group_expired_dead_letters))

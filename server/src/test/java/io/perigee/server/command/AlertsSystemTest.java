@@ -68,8 +68,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Brings real servers into the state of each shipped alert, and evaluates the rules over their metrics. Only two kinds
- * of figure are changed after a scrape: those of the host's disk, and times that the test cannot wait for.
+ * Brings real servers into the state of each shipped alert, and evaluates the rules over their metrics. Some figures
+ * are changed after a scrape: those of the host's disk, long times, and gauges that have tests of their own.
  */
 @Tag("system")
 @Timeout(240)
@@ -129,6 +129,8 @@ class AlertsSystemTest
         cases.add("the disk is full", healthy, healthy.with("perigee_disk_full", (value) -> 1), "DiskFull");
         cases.add("a short log", healthy, healthy.with("perigee_replica_short_log", (value) -> 1), "ShortLog");
         cases.add("the disk is gone", healthy, healthy.with("perigee_disk_size_bytes", (bytes) -> 0), "FigureMissing");
+        cases.add("a broker is away", healthy, healthy.with("perigee_nameserver_away_brokers", (value) -> 1),
+            "BrokerAway");
         cases.add("a reader waits", healthy, healthy.with("perigee_reader_waiting", (value) -> 1), "ReaderWaiting");
         cases.add("a group skips", healthy, healthy.and(new Scrape(Map.of("perigee_reader_skipped_messages_total" +
             "{job=\"perigee\",instance=\"broker\",group=\"risk\"}", 3.0))), "MessagesSkipped");
