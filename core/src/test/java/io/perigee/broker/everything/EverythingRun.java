@@ -9,19 +9,20 @@ import io.perigee.broker.everything.workload.Fanning;
 import io.perigee.broker.everything.workload.Feature;
 import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.everything.world.Application;
+import io.perigee.broker.everything.world.GapSkipping;
 import io.perigee.broker.everything.world.World;
 import io.perigee.broker.everything.world.WorldThread;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.sim.Simulation;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -37,14 +38,17 @@ public final class EverythingRun implements Scene
     private static final long HEALING_NS = SECONDS.toNanos(20);
     /** Time that is left out at once while messages wait. */
     private static final long SKIP_NS = SECONDS.toNanos(10);
+    /** More than the places at which a run can lose messages. */
+    private static final int MAX_SKIP_RUNS = 100;
 
     private final Plan plan;
     private final World world;
     private final Map<Feature, Workload> users = new EnumMap<>(Feature.class);
-    private final List<Workload> workloads = new ArrayList<>();
+    private final List<Workload> workloads = new CopyOnWriteArrayList<>();
     private final Map<FaultKind, Fault> faults = new EnumMap<>(FaultKind.class);
     private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
     private final Set<String> pairs = new TreeSet<>();
+    private final GapSkipping skipping;
     private int roundCount;
 
     /** @param out gets a line for each event; null for none. */
@@ -52,6 +56,7 @@ public final class EverythingRun implements Scene
     {
         this.plan = plan;
         world = new World(new Simulation(plan.seed()), plan.topology(), plan.frames(), plan.cores(), out);
+        skipping = new GapSkipping(world);
     }
 
     /** Throws if a guarantee is broken. */
@@ -121,6 +126,10 @@ public final class EverythingRun implements Scene
         {
             postponed.remove().run();
         }
+        if (0 == world.random.nextInt(4))
+        {
+            skipping.run();
+        }
         workloads.forEach(Workload::burst);
         world.pass(world.random.nextLong(MILLISECONDS.toNanos(4) >> world.random.nextInt(5)));
 
@@ -189,6 +198,7 @@ public final class EverythingRun implements Scene
             // A subscriber looks for added queues once in this interval.
             world.pass(Application.ROUTE_INTERVAL_NS);
         }
+        skipping.finish();
         workloads.addAll(Fanning.withReader(world));
         settle();
         final Calm calm = new Calm(world, workloads);
@@ -199,10 +209,13 @@ public final class EverythingRun implements Scene
 
     private void settle()
     {
-        final long startNs = world.simulation.nowNs();
+        long startNs = world.simulation.nowNs();
+        int skipRuns = 0;
         Optional<Violation> debt;
         do
         {
+            // A group can wait at many places, one after the other.
+            startNs = skipping.run() && ++skipRuns < MAX_SKIP_RUNS ? world.simulation.nowNs() : startNs;
             workloads.forEach(Workload::attend);
             workloads.forEach(Workload::burst);
             world.pass(MILLISECONDS.toNanos(50) + (world.simulation.nowNs() - startNs) / 8);

@@ -48,6 +48,22 @@ class EverythingSimulationTest
     }
 
     @Test
+    void shouldWaitAtAGapInAQueueThatReturnsToAMember()
+    {
+        final Plan plan = Plan.draw(2, Plan.parse("ONE_BROKER,ORDERLY,PROCESSOR,RETENTION,CLIENT_KILLED"), true);
+
+        assertDoesNotThrow(new EverythingRun(plan, null)::run);
+    }
+
+    @Test
+    void shouldGiveAClassicReaderOfLastValuesASnapshotAfterAGap()
+    {
+        final Plan plan = Plan.draw(3, Plan.parse("ONE_BROKER,CLASSIC_WATCH,RETENTION,PAUSE"), true);
+
+        assertDoesNotThrow(new EverythingRun(plan, null)::run);
+    }
+
+    @Test
     void shouldReadDirectlyBesideClientsWhoseCredentialsExpire()
     {
         final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,DIRECT,EXPIRY"), true), null);

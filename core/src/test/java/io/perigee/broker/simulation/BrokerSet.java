@@ -9,11 +9,26 @@ import java.util.stream.IntStream;
 /** Brokers without replicas, which are named b0, b1 and so on, and NameServers in one simulation. */
 public final class BrokerSet extends SimulatedSet
 {
+    private int lastNumber;
+
     public BrokerSet(final Simulation simulation, final BrokerSwarm swarm, final int count)
     {
         super(simulation, swarm, 20, 20);
-        IntStream.range(0, count).forEach((i) -> addReplica(i + 1, (ctx) -> settings.accept(
-            ctx.set(BrokerContext.NAME, "b" + i).set(BrokerContext.FLUSH_MODE, swarm.flushMode()))));
+        IntStream.range(0, count).forEach((i) -> add());
+    }
+
+    public static String nameOf(final int number)
+    {
+        return "b" + (number - 1);
+    }
+
+    /** Start a further broker. */
+    public SimulatedReplica add()
+    {
+        final int number = ++lastNumber;
+
+        return addReplica(number, (ctx) -> settings.accept(
+            ctx.set(BrokerContext.NAME, nameOf(number)).set(BrokerContext.FLUSH_MODE, swarm.flushMode())));
     }
 
     @Override

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 /** The committed records of one broker and its replicas, and the rules for what may enter and leave them. */
 public final class BrokerLog
 {
@@ -31,10 +33,11 @@ public final class BrokerLog
 
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
-    /** By the time of a start or election: how wrong a clock could be then. */
-    private final TreeMap<Long, Long> termErrorsMs = new TreeMap<>();
+    /** By the time of the first term on another host or after a reboot: how wrong a clock could be then. */
+    private final TreeMap<Long, Long> bootErrorsMs = new TreeMap<>();
     private int removedCount;
     private long clockErrorMs;
+    private String lastBoot;
 
     /** Checks messages that a workload computes from others, and that are no {@link Sent} therefore. */
     public interface Tap
@@ -51,10 +54,15 @@ public final class BrokerLog
         this.broker = broker;
     }
 
-    public void onTerm(final long position)
+    /** @param boot names the host of the new master or leader, and its time between two power losses. */
+    public void onTerm(final long position, final String boot)
     {
         termPosition = position;
-        termErrorsMs.merge(checker.nowMs(), clockErrorMs, Long::sum);
+        if (!boot.equals(lastBoot))
+        {
+            lastBoot = boot;
+            bootErrorsMs.merge(checker.nowMs(), clockErrorMs, Long::sum);
+        }
         mayLackLeases |= !topics.values().stream().allMatch(StoredTopic::exists);
     }
 
@@ -111,10 +119,23 @@ public final class BrokerLog
             queue.add(record);
         }
         sent.records.add(record);
-        checker.require(!sent.isGivenUp() || sent.undecidedChecks >= Checker.MAX_CHECKS,
-            Verdict.LOST, () -> "given up after " + sent.undecidedChecks + " checks: " + sent);
+        checker.require(!sent.isGivenUp(), Verdict.LOST, () -> "a transaction is given up: " + sent);
         records.add(record);
         checker.sends.onStored(sent);
+    }
+
+    /** The records before a position must have had their retention, in true time since they were sent. */
+    public void requireAge(final long position, final long retentionNs)
+    {
+        records.stream().skip(removedCount).takeWhile((record) -> record.position < position).forEach((record) ->
+            checker.require(checker.nowMs() - record.sent.sentMs + ROUNDING_MS >= NANOSECONDS.toMillis(retentionNs),
+            Verdict.LOST, () -> "removed at " + checker.nowMs() + " ms, before its retention ends: " + record.sent));
+    }
+
+    /** The broker never returns, and the operator has given its topics up. */
+    public void onGivenUp()
+    {
+        topics.values().forEach((topic) -> topic.deletePosition = endPosition);
     }
 
     /** Retention has removed the records before a position. */
@@ -159,6 +180,12 @@ public final class BrokerLog
         mayLackLeases = true;
     }
 
+    /** Whether a reader can have a reason to wait. */
+    public boolean hasLostMessages()
+    {
+        return takeBackCount > 0 || records.stream().anyMatch(Stored::isGone);
+    }
+
     /** The entries of a queue; none if its topic does not exist. */
     public List<Stored> queue(final String name, final int queueId)
     {
@@ -200,9 +227,9 @@ public final class BrokerLog
         checker.require(!sent.isTransactional || Boolean.TRUE.equals(sent.isCommitted),
             Verdict.UNWANTED, () -> "not committed: " + sent);
 
-        // A wrong clock counts only across a start or an election.
+        // A wrong clock counts only where no monotonic clock covers the whole delay.
         final long earlyMs = sent.sentMs + sent.delayMs - checker.nowMs();
-        checker.require(earlyMs <= termErrorsMs.tailMap(sent.sentMs).values().stream().reduce(ROUNDING_MS, Long::sum),
+        checker.require(earlyMs <= bootErrorsMs.tailMap(sent.sentMs).values().stream().reduce(ROUNDING_MS, Long::sum),
             Verdict.EARLY, () -> "by " + earlyMs + " ms: " + sent);
     }
 }

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 /** The history of a run. It keeps the first violation, because clients catch what their callbacks throw. */
 public final class Checker
 {
-    /** Unanswered checks after which a broker gives a transaction up. */
-    public static final int MAX_CHECKS = 3;
-
     public final Sends sends = new Sends(this);
     /** Of the faults so far. */
     public final Set<Risk> risks = EnumSet.noneOf(Risk.class);
@@ -54,13 +51,13 @@ public final class Checker
         return List.copyOf(readings.values());
     }
 
-    /** Whether the faults so far can have changed the list of a topic's queues. */
+    /** Whether the operator has changed the list of a topic's queues. No other event may move a key. */
     public boolean mayChangeQueues()
     {
-        return mayLoseQueues() || risks.contains(Risk.ROUTES) && logs.size() > 1;
+        return risks.contains(Risk.QUEUES) || risks.contains(Risk.BROKERS);
     }
 
-    /** Whether they can have removed queues, or the end of a log. */
+    /** Whether the faults so far can have removed queues, or the end of a log. */
     public boolean mayLoseQueues()
     {
         return risks.contains(Risk.QUEUES) || logs.values().stream().anyMatch((log) -> log.takeBackCount > 0);
@@ -75,6 +72,13 @@ public final class Checker
     public void onRefused(final String client, final ErrorCode code)
     {
         require(explained.contains(code), Verdict.REFUSED, () -> code + " for " + client);
+    }
+
+    /** A list of brokers is whole or empty, unless the operator has deleted topics or restored a broker. */
+    public void onListed(final List<String> listed, final List<String> brokers)
+    {
+        require(listed.containsAll(brokers) || listed.isEmpty() || risks.contains(Risk.QUEUES),
+            Verdict.PARTIAL, () -> "the brokers " + brokers + " are listed as " + listed);
     }
 
     /** The first violation; null without one. */

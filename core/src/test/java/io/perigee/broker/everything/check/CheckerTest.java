@@ -57,6 +57,7 @@ class CheckerTest
             case EARLY -> () -> store(create((sent) -> sent.delayMs = 10), 2);
             case OVERLAPPED -> () -> List.of(QUEUE, QUEUE).forEach((each) -> cursor.onOrderlyCall(each, () -> true));
             case STALE -> () -> settle(Stream.of(), new ValueView(checker, "view", QUEUE.topic()).debts());
+            case PARTIAL -> () -> checker.onListed(List.of("b0"), List.of("b0", "b1"));
             case REFUSED -> () -> sends.onFailed(third, ErrorCode.STORAGE_FULL);
             case UNREAD -> this::settle;
             case LATE -> () -> sample("a", "a", "a");

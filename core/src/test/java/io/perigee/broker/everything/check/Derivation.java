@@ -15,8 +15,9 @@ public final class Derivation
 {
     public static final int OUTPUTS = 2;
 
+    public final Reading reading;
+
     private final Checker checker;
-    private final Reading reading;
     private final String topic;
     /** For each input the outputs of each call of a handler. */
     private final Map<Stored, List<List<Sent>>> attempts = new LinkedHashMap<>();
@@ -34,6 +35,8 @@ public final class Derivation
     {
         final Stored input = checker.delivered(member, sent, place, offset);
         checker.require(reading.filter.test(sent), Verdict.UNSELECTED, () -> member + " has got " + sent);
+        reading.requireNoGapBefore(input, member);
+        reading.onSeen(sent);
         final List<Sent> outputs = new ArrayList<>();
         for (int queueId = 0; queueId < OUTPUTS; queueId++)
         {

@@ -24,7 +24,12 @@ public record Obstacle(String description, Predicate<String> isNamedBy, Predicat
 
     public static Predicate<String> namingInput(final String topic, final int queueId, final long offset)
     {
-        return naming(topic, "(queue |queueId=|/)" + queueId, "(offset |#)" + offset);
+        return namingQueue(topic, queueId).and(naming("(offset |#)" + offset));
+    }
+
+    public static Predicate<String> namingQueue(final String topic, final int queueId)
+    {
+        return naming(topic, "(queue |queueId=|/)" + queueId);
     }
 
     /**

@@ -17,7 +17,9 @@ public final class ReaderCursor
         /** No message before the earlier ones of its queue. */
         ASCENDING,
         /** In addition, no message twice. */
-        ONCE
+        ONCE,
+        /** Like {@link #ASCENDING}, and no message after a removed or damaged one. */
+        GAPLESS
     }
 
     private final Checker checker;
@@ -50,6 +52,10 @@ public final class ReaderCursor
                 Verdict.DOUBLED, () -> name + " has got " + record + " after " + previous);
             checkGap(record, isContinued ? previous.offset + 1 : 0, isContinued && Order.ONCE == order);
         }
+        if (Order.GAPLESS == order)
+        {
+            reading.requireNoGapBefore(record, name);
+        }
         reading.onSeen(sent);
     }
 
@@ -57,6 +63,7 @@ public final class ReaderCursor
     public void onGapReported(final Place place)
     {
         reportedQueues.add(place);
+        reading.onGapReported(place);
     }
 
     /** The client has reported the end of a queue. Only a deletion lets it forget its place there. */

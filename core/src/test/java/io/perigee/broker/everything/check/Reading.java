@@ -2,10 +2,13 @@ package io.perigee.broker.everything.check;
 
 import io.perigee.client.Admin;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -19,6 +22,8 @@ public final class Reading
     public final String topic;
     /** Retries that must fail before a message is a dead letter. */
     public int maxRetries;
+    /** Whether its program has asked to skip missing messages, so that no report must name each queue. */
+    public boolean skipsGaps;
 
     final Checker checker;
     final Predicate<Sent> filter;
@@ -34,6 +39,8 @@ public final class Reading
     /** The number of the last event in which a message was consumed. */
     private final Map<Sent, Long> consumed = new HashMap<>();
     private final Map<Stored, Repeat> repeats = new HashMap<>();
+    private final List<Collection<String>> reports = new ArrayList<>();
+    private final Set<Place> reportedQueues = new HashSet<>();
     private long eventCount;
     private int firstId;
     private int riskCount;
@@ -60,6 +67,12 @@ public final class Reading
     public void onFailed(final Sent sent)
     {
         failures.merge(sent, 1, Integer::sum);
+    }
+
+    /** The warnings and events that a process of the reader gets, also later. They can name a gap. */
+    public void addReports(final Collection<String> texts)
+    {
+        reports.add(texts);
     }
 
     /** A member may give its queues up, with the messages in its memory. */
@@ -90,12 +103,57 @@ public final class Reading
         return () -> records.forEach((record) -> repeats.put(record, repeat));
     }
 
+    /** An operator moves the group past messages that are gone. */
+    public void onSkipped(final List<Stored> records)
+    {
+        waived.addAll(records);
+        onQueuesAtRisk();
+    }
+
     public Stream<Violation> debts()
     {
         return debts((place) -> true);
     }
 
     public Stream<Violation> debts(final Predicate<Place> queues)
+    {
+        return Stream.concat(unread(queues), skipsGaps ? Stream.empty() : silentGaps(queues));
+    }
+
+    void onGapReported(final Place place)
+    {
+        reportedQueues.add(place);
+    }
+
+    /** A reader that promises order must not get a message after a gap, unless the operator has moved it there. */
+    void requireNoGapBefore(final Stored record, final String member)
+    {
+        if (!record.isTakenBack && record.topic.exists())
+        {
+            final List<Stored> queue = record.topic.queue(record.place.queueId());
+            firstMissed(queue.subList(0, (int)record.offset)).ifPresent((missed) -> checker.require(false,
+                Verdict.SKIPPED, () -> member + " has got " + record + " instead of waiting for " + missed.sent));
+        }
+    }
+
+    /** The first removed or damaged message that the reader lacks after its first one. A shorter log hides a gap. */
+    private Optional<Stored> firstMissed(final List<Stored> queue)
+    {
+        return queue.stream().dropWhile((record) -> record.isRemoved && !seen.contains(record.sent))
+            .filter((record) -> record.isGone() && lacks(record) && 0 == record.topic.log.takeBackCount).findFirst();
+    }
+
+    private Stream<Violation> silentGaps(final Predicate<Place> queues)
+    {
+        return checker.topics(topic).flatMap((stored) -> stored.queues.values().stream())
+            .flatMap((queue) -> firstMissed(queue).stream())
+            .filter((missed) -> queues.test(missed.place) && !reportedQueues.contains(missed.place))
+            .filter((missed) -> reports.stream().flatMap(Collection::stream)
+            .noneMatch(Obstacle.namingQueue(topic, missed.place.queueId())))
+            .map((missed) -> new Violation(Verdict.SILENT, name + " has no report that it lacks " + missed.sent));
+    }
+
+    private Stream<Violation> unread(final Predicate<Place> queues)
     {
         return checker.topics(topic).flatMap((stored) -> stored.queues.values().stream()).flatMap(List::stream)
             .filter((record) -> queues.test(record.place) && wants(record) && isOwed(record))

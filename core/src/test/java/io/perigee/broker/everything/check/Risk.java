@@ -5,8 +5,8 @@ public enum Risk
 {
     /** A member can lose its queues without a hand-over, so its calls can overlap with those of the next owner. */
     LEASES,
-    /** A broker can leave the routes of a topic, so keys can move if there are other brokers. */
-    ROUTES,
+    /** The operator adds or removes a broker, so keys move. */
+    BROKERS,
     /** A topic can lose queues, or end with all its settings and offsets. */
     QUEUES
 }

@@ -54,7 +54,7 @@ public final class Sends
         return messages.size();
     }
 
-    /** Restores a compressed body, as the program of a subscriber must. */
+    /** Identify a record of the log or of a search, whose body can be compressed. */
     public Sent identify(final RecordView record)
     {
         final String mark = record.property(MessageConst.PROPERTY_COMPRESSED);
@@ -75,7 +75,7 @@ public final class Sends
         return identify(record.userFlag(), body);
     }
 
-    /** The input of a processor or a service must have the body that was sent. */
+    /** A message that a handler gets must have the body that was sent. */
     public Sent identifyInput(final RecordView record)
     {
         final Sent sent = identify(record);
@@ -140,16 +140,22 @@ public final class Sends
         if (!UNCERTAIN.contains(code))
         {
             checker.onRefused(sent.sender, code);
-            sent.refusal = code;
-            checker.require(null == sent.current(), Verdict.UNWANTED, () -> "refused with " + code + ": " + sent);
+            onRefused(sent, code);
         }
+    }
+
+    /** A send is refused for a known reason, and must never be stored. */
+    public void onRefused(final Sent sent, final ErrorCode code)
+    {
+        sent.refusal = code;
+        checker.require(null == sent.current(), Verdict.UNWANTED, () -> "refused with " + code + ": " + sent);
     }
 
     /** The commit or rollback of a transaction is refused. */
     public void onEndFailed(final Sent sent, final ErrorCode code)
     {
         final Stored record = sent.current();
-        if (null != record && !record.isGone() && !sent.isGivenUp() && !UNCERTAIN.contains(code))
+        if (null != record && !record.isGone() && !UNCERTAIN.contains(code))
         {
             checker.onRefused("the end of " + sent, code);
         }
@@ -209,7 +215,7 @@ public final class Sends
         }
 
         final boolean isWanted = sent.isTransactional ? Boolean.TRUE.equals(sent.isCommitted) : 0 == sent.recallCount;
-        return isWanted && record.isWaiting() && !record.isGone() && !sent.isGivenUp() ?
+        return isWanted && record.isWaiting() && !record.isGone() ?
             new Violation(Verdict.LOST, "never enters its queue: " + sent) : null;
     }
 

@@ -29,8 +29,6 @@ public final class Sent
     public boolean isTransactional;
     /** The outcome of the local transaction; null while it has none. */
     public Boolean isCommitted;
-    /** Checks that were answered without an outcome. */
-    public int undecidedChecks;
     /** Whether the client chooses the queue by the key. */
     public boolean isKeyed;
     /** The preceding message of its batch or step. */

@@ -27,6 +27,8 @@ public enum Verdict
     OVERLAPPED,
     /** A reader of last values has another state than the topic. */
     STALE,
+    /** A list lacks a broker that is away. */
+    PARTIAL,
     /** A request is refused for a reason that no fault explains. */
     REFUSED,
     /** A reader never gets a message, although the faults have ended. */

@@ -180,7 +180,7 @@ final class Damage extends Fault
     private boolean mayLoseCopies()
     {
         return Stream.of(FaultKind.WIPE, FaultKind.RETENTION, FaultKind.FULL_DISK, FaultKind.SMALL_DISK,
-            FaultKind.UNEQUAL_DISKS, FaultKind.RESTORE).anyMatch(scene::has);
+            FaultKind.UNEQUAL_DISKS, FaultKind.RESTORE, FaultKind.SHORT_RETENTION).anyMatch(scene::has);
     }
 
     private List<Stored> candidates(final boolean isFresh)

@@ -4,7 +4,6 @@ import io.perigee.broker.everything.check.Risk;
 import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.Topology;
 
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -44,7 +43,13 @@ public enum FaultKind
     CLIENT_LEAVES((scene) -> new ClientEnd(scene, Application::exit)),
     DISCONNECT(Disconnect::new),
     OUTAGE(Outage::new, Topology.SLAVES, Topology.RAFT),
-    EXPIRY(Expiry::new);
+    EXPIRY(Expiry::new),
+    CLEAN_STOP(CleanStop::new),
+    WRONG_CLOCK(WrongClock::new),
+    LONG_WAIT(LongWait::new),
+    SHORT_RETENTION(ShortRetention::new),
+    BROKER_ADDED(BrokerAdded::new, Topology.ONE_BROKER, Topology.THREE_BROKERS),
+    BROKER_REMOVED(BrokerRemoved::new, Topology.THREE_BROKERS);
 
     private final Function<Scene, Fault> factory;
     private final List<Topology> topologies;
@@ -71,11 +76,10 @@ public enum FaultKind
         return switch (this)
         {
             case CLOCK_STEP, RETENTION, UNEQUAL_DISKS, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES,
-                NAMESERVER_CRASH, LOAD_PEAK, OUTAGE -> Set.of();
-            case DRAIN -> Set.of(Risk.ROUTES);
-            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK, SLOW_NETWORK, DISCONNECT -> Set.of(Risk.LEASES);
-            case TOPIC_DELETED, QUEUES_REMOVED, RESTORE -> EnumSet.allOf(Risk.class);
-            default -> Set.of(Risk.LEASES, Risk.ROUTES);
+                NAMESERVER_CRASH, LOAD_PEAK, OUTAGE, DRAIN, LONG_WAIT, SHORT_RETENTION -> Set.of();
+            case TOPIC_DELETED, QUEUES_REMOVED, RESTORE -> Set.of(Risk.LEASES, Risk.QUEUES);
+            case BROKER_ADDED -> Set.of(Risk.BROKERS);
+            default -> Set.of(Risk.LEASES);
         };
     }
 
@@ -84,10 +88,15 @@ public enum FaultKind
         return factory.apply(scene);
     }
 
-    /** The first two take the most time to simulate, and a promotion is often not possible. */
+    /** Some faults take the most time to simulate, some let keys move, and a promotion is often not possible. */
     private double weight()
     {
-        return LOAD_PEAK == this || UNEQUAL_DISKS == this ? 0.6 : PROMOTION == this ? 1.3 : 1;
+        return switch (this)
+        {
+            case LOAD_PEAK, UNEQUAL_DISKS, SHORT_RETENTION, BROKER_ADDED, BROKER_REMOVED -> 0.6;
+            case PROMOTION -> 1.3;
+            default -> 1;
+        };
     }
 
     /** Whether it causes no election, which the level {@code leader} does not survive. */
@@ -96,7 +105,8 @@ public enum FaultKind
         return switch (this)
         {
             case LOAD_PEAK, NAMESERVER_CRASH, CLOCK_STEP, RETENTION, HAND_OVER, DRAIN, TOPIC_DELETED, TOPIC_CLOSED,
-                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES, DISCONNECT, EXPIRY -> true;
+                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES, DISCONNECT, EXPIRY,
+                LONG_WAIT, SHORT_RETENTION -> true;
             default -> false;
         };
     }

@@ -14,6 +14,10 @@ final class FullDisk extends Fault
     {
         super(scene);
         this.isLasting = isLasting;
+        if (3 == world.simulation.seed() % 4)
+        {
+            cluster.allowEarlyRemoval();
+        }
     }
 
     @Override
@@ -23,8 +27,7 @@ final class FullDisk extends Fault
         final SimulatedStorageIo storage = replica.storage;
         final long usedBytes = storage.usedSpaceBytes(SimulatedServer.DIRECTORY);
         world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
-        cluster.observer(replica).keptLength = 0;
-        replica.hasBadDisk = true;
+        cluster.onDiskFilled(replica);
         storage.capacityBytes(isLasting ? usedBytes * random.nextInt(100, 125) / 100 : usedBytes);
         final Runnable free = () -> storage.capacityBytes(Long.MAX_VALUE);
         if (isLasting)

@@ -3,7 +3,6 @@ package io.perigee.broker.everything.fault;
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.simulation.SimulatedReplica;
-import io.perigee.journal.JournalContext;
 
 import java.nio.file.Path;
 
@@ -16,10 +15,7 @@ final class Retention extends Fault
     {
         super(scene);
         length = random.nextLong(3, 8) * cluster.swarm.segmentLength();
-        cluster.addSettings((ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, length));
-        // The segments at both ends count in full.
-        final long keptLength = length - 2L * cluster.swarm.segmentLength();
-        replicas.forEach((replica) -> cluster.observer(replica).keptLength = keptLength);
+        cluster.limitLength(length);
         world.operator.requireTopic(Flood.TOPIC, 1);
     }
 

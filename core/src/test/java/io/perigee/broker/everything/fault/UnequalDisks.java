@@ -25,6 +25,7 @@ final class UnequalDisks extends Fault
     UnequalDisks(final Scene scene)
     {
         super(scene);
+        cluster.allowEarlyRemoval();
         cluster.addSettings((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(60)));
         world.operator.requireTopic(Flood.TOPIC, 1);
     }
@@ -52,10 +53,9 @@ final class UnequalDisks extends Fault
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
         world.note(() -> "FAULT the followers have " + freeBytes + " bytes free");
         world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
-        cluster.observer(leader).keptLength = 0;
         for (final SimulatedReplica replica : replicas.stream().filter((each) -> leader != each).toList())
         {
-            replica.hasBadDisk = true;
+            cluster.onDiskFilled(replica);
             replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + freeBytes);
         }
         final long length = 3 * freeBytes / 2;

@@ -27,6 +27,7 @@ final class Amending extends Workload
     {
         super(world);
         this.broker = broker;
+        skipsGaps = true;
     }
 
     static List<Workload> withRelays(final World world)

@@ -21,4 +21,10 @@ final class Broadcasting extends ConcurrentPushing
         consumer.setMessageModel(MessageModel.BROADCASTING);
         consumer.setInstanceName(name);
     }
+
+    @Override
+    void act()
+    {
+        skipIfWaiting();
+    }
 }

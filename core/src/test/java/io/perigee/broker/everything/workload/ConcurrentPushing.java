@@ -38,6 +38,7 @@ class ConcurrentPushing extends Pushing
         reading = null == reading ? checker.group(name, World.ORDERS, selection) : reading;
         final Application life = process;
         final ReaderCursor cursor = new ReaderCursor(reading, life.name, ReaderCursor.Order.ANY);
+        reading.addReports(life.reports);
         consumer.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
         {
             final Place place = Place.of(context.getMessageQueue());

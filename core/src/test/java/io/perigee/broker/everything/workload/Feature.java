@@ -36,6 +36,7 @@ public enum Feature
     RELAY(Relaying::group),
     CHANGED_RELAY(ChangedRelaying::withPublisher),
     TWO_WAY_RELAY(Amending::withRelays),
+    CLOSE((world) -> List.of(new Closing(world))),
     ODD_PUBLISHER((world) -> List.of(new OddPublishing(world))),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
     ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
@@ -88,6 +89,9 @@ public enum Feature
     RETRIES((world) -> members(world, () -> new Retrying(world, 16))),
     DEAD_LETTERS((world) -> members(world, () -> new Retrying(world, 1))),
     NEW_GROUP((world) -> List.of(new LateJoining(world, MessageModel.CLUSTERING))),
+    LATEST_START(LatestStart::withSubscribers),
+    CLASSIC_LATEST_START(LatestStart::withConsumer),
+    NO_BROKER_NAME((world) -> List.of(new UnnamedSubscribing(world))),
     NEW_BROADCAST((world) -> List.of(new LateJoining(world, MessageModel.BROADCASTING))),
     BROADCAST((world) -> List.of(new Broadcasting(world))),
     LITE_PULL((world) -> members(world, () -> new LitePulling(world, false))),
@@ -96,6 +100,7 @@ public enum Feature
     SEARCH((world) -> List.of(new Searching(world))),
     VALUE_SEARCH((world) -> List.of(new ValueSearching(world), new ValuePublishing(world))),
     LISTINGS(Listing::withPublishers),
+    BROKER_LISTS((world) -> List.of(new Surveying(world))),
     PACKING((world) ->
     {
         world.checker.sends.areAlike = true;
@@ -121,6 +126,15 @@ public enum Feature
         final List<Workload> workloads = factory.apply(world);
         workloads.forEach((workload) -> workload.name = name().toLowerCase(Locale.ROOT));
         return workloads;
+    }
+
+    /** An idempotent publisher of orders at one broker. */
+    public static Workload publisherAt(final World world, final String broker)
+    {
+        final Publishing publisher = new Publishing(world, World.ORDERS, true, broker);
+        publisher.name = "publisher_" + broker;
+
+        return publisher;
     }
 
     static List<Workload> members(final World world, final Supplier<Workload> member)

@@ -34,6 +34,7 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
         leavesQueues = MessageModel.CLUSTERING == model && random.nextInt(3) > 0;
         if (MessageModel.BROADCASTING == model)
         {
+            skipsGaps = true;
             reading = new Reading(checker, "new_broadcast", World.ORDERS, Selection.ALL);
         }
     }

@@ -7,7 +7,6 @@ import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
-import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 
@@ -57,10 +56,10 @@ final class LitePulling extends Workload
     {
         reading = checker.group(name, World.ORDERS, Selection.ALL);
         cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ASCENDING);
+        reading.addReports(process.reports);
         held.clear();
         offsets.clear();
         consumer = new DefaultLitePullConsumer(name);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setAutoCommit(!isManual);
         consumer.setAwaitTerminationMillisWhenShutdown(300);
         process.start(consumer, () ->

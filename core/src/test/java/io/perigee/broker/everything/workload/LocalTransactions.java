@@ -16,7 +16,6 @@ final class LocalTransactions
         }
         if (!world.isHealed && (0 == sent.id % 5 || 0 == world.random.nextInt(4)))
         {
-            sent.undecidedChecks += isCheck ? 1 : 0;
             return TransactionDecision.UNKNOWN;
         }
         world.note(() -> "transaction " + sent.id + " commits: " + sent.isCommitted);

@@ -97,8 +97,8 @@ final class LogOrderSubscribing extends Workload
         {
             final String topic = subscriber.topic(message.topicId());
             checker.require(null != topic, Verdict.UNSELECTED, () -> name + " has got " + message);
-            sequence.onMessage(
-                checker.sends.identify(message), new Place(broker, topic, message.queueId()), message.queueOffset());
+            sequence.onMessage(checker.sends.identifyInput(message),
+                new Place(broker, topic, message.queueId()), message.queueOffset());
             progress++;
         }
 

@@ -24,10 +24,14 @@ final class Messages
 
     static OutgoingMessage outgoing(final Sent sent)
     {
-        final OutgoingMessage message = new OutgoingMessage().queueId(null == sent.place ? 0 : sent.place.queueId())
+        final OutgoingMessage message = new OutgoingMessage()
             .userFlag(sent.flag()).tagHash(sent.tag().hashCode()).body(new UnsafeBuffer(sent.body()), 0, sent.length)
             .keys(new UnsafeBuffer(sent.key.getBytes(US_ASCII)), 0, sent.key.length())
             .property(SHARD, Integer.toString(shard(sent)));
+        if (null != sent.place)
+        {
+            message.queueId(sent.place.queueId());
+        }
         if (waitsLong(sent))
         {
             message.property(IMMUNITY, IMMUNITY_S);

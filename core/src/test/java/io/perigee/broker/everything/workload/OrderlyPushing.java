@@ -36,7 +36,8 @@ final class OrderlyPushing extends Pushing
     {
         reading = checker.group(name, World.ORDERS, Selection.ALL);
         final Application life = process;
-        final ReaderCursor cursor = new ReaderCursor(reading, life.name, ReaderCursor.Order.ASCENDING);
+        final ReaderCursor cursor = new ReaderCursor(reading, life.name, ReaderCursor.Order.GAPLESS);
+        reading.addReports(life.reports);
         consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
         {
             final Place place = Place.of(context.getMessageQueue());

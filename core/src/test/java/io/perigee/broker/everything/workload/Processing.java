@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 /** A member of a group with a {@link Processor} at each broker. Its handler throws now and then. */
 final class Processing extends Workload
 {
+    private static final Predicate<String> NAMES_BROKERS = Obstacle.naming("b\\d.*b\\d");
+
     private final StepGroup group;
     private final Derivation derivation;
 
@@ -69,13 +71,10 @@ final class Processing extends Workload
     @Override
     void open()
     {
+        derivation.reading.addReports(process.reports);
         final PerigeeClient client = process.connect();
         final boolean namesBrokers = Trait.NO_BROKER != program.trait();
-        if (!namesBrokers && world.cluster.brokers.size() > 1)
-        {
-            program.onObstacle("its start", Obstacle.naming(World.ORDERS, "b\\d.*b\\d"), (place) -> true);
-        }
-        for (final String broker : namesBrokers ? world.cluster.brokers : List.of(""))
+        for (final String broker : namesBrokers ? nameBrokers() : List.of(""))
         {
             final Member member = new Member(client, broker);
             process.poll(member::poll);
@@ -185,6 +184,12 @@ final class Processing extends Workload
 
         int poll()
         {
+            if (Trait.NO_BROKER == program.trait() && world.cluster.brokers.size() > 1)
+            {
+                program.onObstacle("a second broker",
+                    (report) -> ErrorCode.BROKER_NOT_NAMED == processor.fault() && NAMES_BROKERS.test(report),
+                    (place) -> true);
+            }
             try
             {
                 if (skips && null != badInput)

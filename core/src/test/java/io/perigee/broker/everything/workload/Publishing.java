@@ -3,6 +3,7 @@ package io.perigee.broker.everything.workload;
 import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.AckHandler;
 import io.perigee.client.PerigeeClient;
@@ -24,9 +25,14 @@ class Publishing extends Sender implements AckHandler
 
     Publishing(final World world, final String topic, final boolean isIdempotent)
     {
+        this(world, topic, isIdempotent, world.any(world.cluster.brokers));
+    }
+
+    Publishing(final World world, final String topic, final boolean isIdempotent, final String broker)
+    {
         super(world, topic);
         this.isIdempotent = isIdempotent;
-        broker = world.any(world.cluster.brokers);
+        this.broker = broker;
     }
 
     @Override
@@ -48,7 +54,9 @@ class Publishing extends Sender implements AckHandler
         publisher = isIdempotent ?
             client.addIdempotentPublisher(topic, broker, 0) : client.addPublisher(topic, broker, 0);
         process.poll((hasHandler() ? publisher.ackHandler(this) : publisher)::poll);
-        process.onExit(publisher::close);
+        final Application life = process;
+        final Publisher own = publisher;
+        process.onExit(() -> close(life, own));
     }
 
     @Override
@@ -94,5 +102,12 @@ class Publishing extends Sender implements AckHandler
     boolean hasHandler()
     {
         return true;
+    }
+
+    private void close(final Application life, final Publisher own)
+    {
+        own.close();
+        checker.require(inFlight.isEmpty() || !life.isAlive(),
+            Verdict.SILENT, () -> life.name + " has closed without an answer for " + inFlight.values());
     }
 }

@@ -47,6 +47,7 @@ final class Pulling extends Workload
     Pulling(final World world)
     {
         super(world);
+        skipsGaps = true;
         restart = world.any(List.of(Restart.values()));
         reading = new Reading(checker, "pull", World.ORDERS, Selection.ALL);
     }
@@ -73,6 +74,7 @@ final class Pulling extends Workload
         readQueues.clear();
         takeBackCounts.clear();
         cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ASCENDING);
+        reading.addReports(process.reports);
         consumer = new DefaultMQPullConsumer(name);
         process.start(consumer, consumer::start, consumer::shutdown);
     }
@@ -154,6 +156,7 @@ final class Pulling extends Workload
         if (PullStatus.OFFSET_ILLEGAL == result.getPullStatus())
         {
             readQueues.remove(queue);
+            cursor.onGapReported(Place.of(queue));
         }
         if (PullStatus.FOUND == result.getPullStatus())
         {

@@ -4,7 +4,6 @@ import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.MessageSelector;
-import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.MessageExt;
 
 /** A {@link DefaultMQPushConsumer}. */
@@ -24,7 +23,6 @@ abstract class Pushing extends Workload
     void open()
     {
         final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(name);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeMessageBatchMaxSize(random.nextInt(1, 4));
         consumer.setPullThresholdForQueue(random.nextBoolean() ? 1_000 : random.nextInt(1, 20));
         consumer.setAwaitTerminationMillisWhenShutdown(300);

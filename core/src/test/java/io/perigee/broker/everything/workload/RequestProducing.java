@@ -15,6 +15,7 @@ final class RequestProducing extends Producing
     RequestProducing(final World world)
     {
         super(world, "questions");
+        skipsGaps = true;
         world.operator.requireTopic(topic, 1);
         world.operator.requireTopic("%REPLY%", 1);
     }
@@ -28,7 +29,7 @@ final class RequestProducing extends Producing
     @Override
     void connect()
     {
-        world.cluster.brokers.forEach((broker) -> Requesting.echo(this, broker));
+        nameBrokers().forEach((broker) -> Requesting.echo(this, broker));
         super.connect();
     }
 

@@ -27,6 +27,7 @@ final class Requesting extends Sender implements ReplyHandler
     {
         super(world, "requests");
         broker = world.any(world.cluster.brokers);
+        skipsGaps = true;
         world.operator.requireTopic(topic, 1);
         world.operator.requireTopic("%REPLY%", 1);
     }

@@ -214,6 +214,13 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
             entries.stream().anyMatch((each) -> each.position >= position && each.position < log.startPosition));
     }
 
+    /** Whether retention has removed an input after a position. */
+    boolean lacksInput(final long position)
+    {
+        return entries.stream().anyMatch(
+            (each) -> inputs.equals(each.topic) && each.position >= position && each.position < log.startPosition);
+    }
+
     private void restart()
     {
         model = new Digest(outputs);

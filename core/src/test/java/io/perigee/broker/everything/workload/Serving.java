@@ -202,7 +202,7 @@ final class Serving extends Workload
         {
             case TOPIC_DELETED, BOOKMARK_OF_OTHER_LOG -> log.hasDeleted(history.inputs);
             case LOG_DAMAGED, BOOKMARK_EXPIRED, SNAPSHOT_MISSING ->
-                history.isExpired(snapshotPosition) || log.records.stream().anyMatch((record) -> record.wasHit);
+                history.lacksInput(snapshotPosition) || log.records.stream().anyMatch((record) -> record.wasHit);
             default -> false;
         };
     }

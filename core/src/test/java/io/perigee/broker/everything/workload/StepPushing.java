@@ -55,6 +55,7 @@ final class StepPushing extends Pushing
     void configure(final DefaultMQPushConsumer consumer)
     {
         final Application life = process;
+        group.derivation.reading.addReports(life.reports);
         consumer.setConsumerGroup(program.name);
         if (!program.isPlain())
         {

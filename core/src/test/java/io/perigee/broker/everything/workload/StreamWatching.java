@@ -13,7 +13,6 @@ import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
-import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.junit.jupiter.api.function.Executable;
 
@@ -41,6 +40,7 @@ final class StreamWatching extends Workload implements SubscriptionListener
     {
         super(world);
         this.broker = broker;
+        skipsGaps = true;
         program = new Program(world, "added_keys", Trait.NONE, Trait.NONE, isClassic ? Trait.NONE : Trait.SLOW);
     }
 
@@ -130,7 +130,6 @@ final class StreamWatching extends Workload implements SubscriptionListener
         consumer = new DefaultMQPushConsumer(name);
         consumer.setMessageModel(MessageModel.BROADCASTING);
         consumer.setInstanceName(process.name);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
         {
             messages.forEach((message) -> onMessage(checker.sends.identify(message.getFlag(), message.getBody()),

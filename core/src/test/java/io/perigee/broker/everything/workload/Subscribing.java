@@ -52,11 +52,10 @@ class Subscribing extends Workload
         {
             readings.put(topic,
                 isMember ? checker.group(name, topic, selection) : new Reading(checker, name, topic, selection));
-            cursors.put(topic, new ReaderCursor(
-                readings.get(topic), process.name, isMember ? ReaderCursor.Order.ASCENDING : ReaderCursor.Order.ONCE));
+            cursors.put(topic, new ReaderCursor(readings.get(topic), process.name, order()));
         }
         final PerigeeClient client = process.connect();
-        for (final String broker : world.cluster.brokers)
+        for (final String broker : nameBrokers())
         {
             final Events events = new Events(broker);
             final Subscription subscription = new Subscription().broker(broker);
@@ -73,6 +72,11 @@ class Subscribing extends Workload
     void act()
     {
         isBusy = !world.isHealed && 0 == random.nextInt(isBusy ? 2 : 6);
+    }
+
+    ReaderCursor.Order order()
+    {
+        return isMember ? ReaderCursor.Order.ASCENDING : ReaderCursor.Order.ONCE;
     }
 
     Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
@@ -98,7 +102,7 @@ class Subscribing extends Workload
         @Override
         public void onMessage(final RecordView message)
         {
-            final Sent sent = checker.sends.identify(message);
+            final Sent sent = checker.sends.identifyInput(message);
             final Place place = new Place(broker, subscriber.topic(message.topicId()), message.queueId());
             cursors.get(place.topic()).onMessage(sent, place, message.queueOffset());
             readings.get(place.topic()).onConsumed(sent);

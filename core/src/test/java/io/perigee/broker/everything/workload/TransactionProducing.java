@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.workload;
 
 import io.perigee.broker.everything.check.Sent;
+import io.perigee.broker.everything.world.Cluster;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.LocalTransactionState;
@@ -9,6 +10,7 @@ import io.perigee.client.producer.TransactionMQProducer;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 
+import java.util.Collections;
 import java.util.List;
 
 /** A {@link TransactionMQProducer}. */
@@ -45,8 +47,14 @@ final class TransactionProducing extends Producing implements TransactionListene
     {
         final Sent sent = create();
         sent.isTransactional = true;
-        call(List.of(sent),
-            () -> onResult(List.of(sent), producer.sendMessageInTransaction(Messages.classic(sent), sent)));
+        final Message message = Messages.classic(sent);
+        if (!world.isHealed && 0 == random.nextInt(10))
+        {
+            // It must be delayed or refused.
+            message.setDelayTimeLevel(Cluster.DELAY_LEVELS_MS.size());
+            sent.delayMs = Collections.max(Cluster.DELAY_LEVELS_MS);
+        }
+        call(List.of(sent), () -> onResult(List.of(sent), producer.sendMessageInTransaction(message, sent)));
     }
 
     private LocalTransactionState decide(final Sent sent, final boolean isCheck)

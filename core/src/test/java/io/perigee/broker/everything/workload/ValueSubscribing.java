@@ -41,7 +41,7 @@ final class ValueSubscribing extends Workload
         act();
         view = new ValueView(checker, process.name, World.PRICES);
         final PerigeeClient client = process.connect();
-        for (final String broker : world.cluster.brokers)
+        for (final String broker : nameBrokers())
         {
             final Events events = new Events(broker);
             final Subscription values = new Subscription().broker(broker).listener(events).topic(World.PRICES)

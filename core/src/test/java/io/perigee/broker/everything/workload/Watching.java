@@ -76,7 +76,7 @@ final class Watching extends Workload
         final boolean isDirect = random.nextBoolean();
         view.watch(first);
         readers.clear();
-        for (final String broker : world.cluster.brokers)
+        for (final String broker : nameBrokers())
         {
             final Events events = new Events(broker);
             final Subscription values = new Subscription().broker(broker).listener(events).topic(World.PRICES)

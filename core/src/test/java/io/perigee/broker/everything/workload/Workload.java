@@ -6,6 +6,7 @@ import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -25,6 +26,10 @@ public abstract class Workload
     Program program;
     /** The workload in whose process it runs; null if it has its own. */
     Workload host;
+    /** Whether it has chosen to skip missing messages, from its next start on. */
+    boolean skipsGaps;
+
+    private List<String> namedBrokers;
 
     Workload(final World world)
     {
@@ -42,6 +47,10 @@ public abstract class Workload
             return;
         }
         program.review(this::unprocessed);
+        if (null != namedBrokers && !namedBrokers.equals(world.cluster.brokers) && process.isRunning())
+        {
+            process.exit();
+        }
         if (null == process || !process.isAlive())
         {
             start();
@@ -61,6 +70,7 @@ public abstract class Workload
         }
         process = null == host ? world.launch(name) : host.process;
         world.note(() -> process.name + " starts");
+        process.skipsGaps = skipsGaps;
         program.onStart(process);
         open();
     }
@@ -114,6 +124,25 @@ public abstract class Workload
     Stream<Violation> unprocessed(final Predicate<Place> queues)
     {
         return Stream.empty();
+    }
+
+    /** The brokers for a program with a client at each one. The operator restarts it when they change. */
+    final List<String> nameBrokers()
+    {
+        namedBrokers = world.cluster.brokers;
+
+        return namedBrokers;
+    }
+
+    /** No command moves a reader without stored offsets. Once it reports a wait, it is restarted to skip. */
+    final void skipIfWaiting()
+    {
+        if (!skipsGaps && process.hasReportedWait())
+        {
+            skipsGaps = true;
+            process.exit();
+            start();
+        }
     }
 
     /** Create the clients of a new process. */

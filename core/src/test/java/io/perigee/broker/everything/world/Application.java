@@ -2,14 +2,18 @@ package io.perigee.broker.everything.world;
 
 import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
+import io.perigee.client.GapPolicy;
 import io.perigee.client.LastValueBroker;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.client.internal.shared.testing.SimulatedProcess;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;
@@ -45,6 +49,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
     /** The I/O thread of a client polls for longer than this after its last work, and needs no wake-up meanwhile. */
     private static final long POLL_NS = MILLISECONDS.toNanos(2);
     private static final long REST_NS = MILLISECONDS.toNanos(40);
+    private static final List<String> WAITS =
+        Stream.of(ErrorCode.values()).filter(WaitingQueue::isReason).map(ErrorCode::label).toList();
 
     public final String name;
     public final String address;
@@ -57,6 +63,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
     public boolean maySleep;
     /** Whether it runs a classic consumer that reads without being asked. */
     public boolean hasConsumer;
+    /** Whether its program has chosen to skip missing messages. */
+    public boolean skipsGaps;
     /** Set by each warning of its log. */
     public boolean hasWarned;
 
@@ -162,6 +170,12 @@ public final class Application implements SimulatedProcess, IdleStrategy
         return sleepingCount > 0;
     }
 
+    /** Whether one of its readers has waited at missing messages. */
+    public boolean hasReportedWait()
+    {
+        return reports.stream().anyMatch((report) -> WAITS.stream().anyMatch(report::contains));
+    }
+
     public void report(final String text)
     {
         world.note(() -> name + " gets the report: " + text);
@@ -216,7 +230,15 @@ public final class Application implements SimulatedProcess, IdleStrategy
         }
         while (!exitActions.isEmpty())
         {
-            exitActions.pop().run();
+            try
+            {
+                exitActions.pop().run();
+            }
+            catch (final PerigeeException ex)
+            {
+                // A sender without a handler reports its failed sends so.
+                report(ex.getMessage());
+            }
         }
         hasExited = true;
         if (0 == callCount)
@@ -308,6 +330,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
             .idleStrategy(() -> this).clientId(name + "-" + ++clientCount)
             .maxInFlight(random.nextInt(4, 100)).creditBytes(random.nextInt(4_096, 32_768))
             .set(ClientContext.ADMIN_TOKEN, SimulatedServer.ADMIN_TOKEN)
+            .set(ClientContext.GAPS, skipsGaps ? GapPolicy.SKIP : GapPolicy.WAIT)
             .set(ClientContext.KEEP_ALIVE_INTERVAL, Cluster.KEEP_ALIVE_NS)
             .set(ClientContext.LONG_POLL, SECONDS.toNanos(1))
             .set(ClientContext.SESSION_TIMEOUT, MILLISECONDS.toNanos(SESSION_TIMEOUT_MS))

@@ -6,6 +6,7 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.everything.check.Checker;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.simulation.BrokerSet;
 import io.perigee.broker.simulation.BrokerSwarm;
 import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.ReplicaSet;
@@ -31,6 +32,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /** The brokers of a run in any topology, each with an observer of its log. */
 public final class Cluster
 {
+    public static final List<Integer> DELAY_LEVELS_MS = List.of(1, 1, 50, 20_000);
+
     static final long KEEP_ALIVE_NS = MILLISECONDS.toNanos(200);
 
     private static final long REST_NS = MILLISECONDS.toNanos(12);
@@ -41,21 +44,27 @@ public final class Cluster
     {
         ErrorCode.BROKER_UNREACHABLE, ErrorCode.NAMESERVER_UNREACHABLE, ErrorCode.NO_BROKER, ErrorCode.ROUTE_INCOMPLETE,
         ErrorCode.SESSION_EXPIRED, ErrorCode.SHUTTING_DOWN, ErrorCode.TERM_ENDED, ErrorCode.NOT_MASTER,
-        ErrorCode.NOT_LEADER, ErrorCode.SLAVES_BEHIND, ErrorCode.MESSAGE_UNFINISHED, ErrorCode.CONNECTION_SILENT
+        ErrorCode.NOT_LEADER, ErrorCode.SLAVES_BEHIND, ErrorCode.MESSAGE_UNFINISHED, ErrorCode.CONNECTION_SILENT,
+        ErrorCode.BROKER_AWAY
     };
 
     public final Topology topology;
     public final BrokerSwarm swarm;
     public final SimulatedSet set;
-    public final List<String> brokers;
+    /** Changes when the operator adds or removes a broker. */
+    public List<String> brokers;
 
     private final Simulation simulation;
+    private final Checker checker;
     private final Map<String, LogObserver> observers = new TreeMap<>();
+    private long keptLength = Long.MAX_VALUE;
+    private boolean removesEarly;
 
     Cluster(final Simulation simulation, final Checker checker, final Topology topology, final FrameLength frames)
     {
         final RandomGenerator random = simulation.random("cluster");
         this.simulation = simulation;
+        this.checker = checker;
         this.topology = topology;
         // Only these swarms have lengths of bodies and slabs that were drawn for a real frame.
         swarm = Stream.generate(() -> BrokerSwarm.draw(random))
@@ -74,7 +83,53 @@ public final class Cluster
 
     public String nameOf(final SimulatedReplica replica)
     {
-        return brokers.get((replica.number - 1) % brokers.size());
+        return set instanceof BrokerSet ? BrokerSet.nameOf(replica.number) : "b0";
+    }
+
+    /** Start a further broker, which has no topics yet. */
+    public SimulatedReplica addBroker()
+    {
+        final SimulatedReplica added = ((BrokerSet)set).add();
+        brokers = Stream.concat(brokers.stream(), Stream.of(nameOf(added))).toList();
+        observers.put(nameOf(added), new LogObserver(checker, nameOf(added)));
+        observer(added).keptLength = keptLength;
+        watch(added);
+
+        return added;
+    }
+
+    /** The operator gives up a broker that is down, with its messages. */
+    public void removeBroker(final SimulatedReplica removed)
+    {
+        brokers = brokers.stream().filter((name) -> !name.equals(nameOf(removed))).toList();
+        set.replicas.remove(removed);
+        checker.log(nameOf(removed)).onGivenUp();
+    }
+
+    /** Before the first start: the operator limits the length of each log. */
+    public void limitLength(final long length)
+    {
+        addSettings((ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, length));
+        // The segments at both ends count in full.
+        keptLength = length - 2L * swarm.segmentLength();
+        observers.values().forEach((observer) -> observer.keptLength = keptLength);
+    }
+
+    /** Before the first start: the operator lets a nearly full disk remove messages before their retention ends. */
+    public void allowEarlyRemoval()
+    {
+        removesEarly = true;
+        addSettings((ctx) -> ctx.journal().set(JournalContext.DISK_DELETE_PERCENT, 85));
+    }
+
+    /** The disk of a replica is nearly full. Only an operator who has allowed that may lose messages by it. */
+    public void onDiskFilled(final SimulatedReplica replica)
+    {
+        replica.hasBadDisk = true;
+        if (removesEarly)
+        {
+            observer(replica).keptLength = 0;
+        }
     }
 
     public LogObserver observer(final SimulatedReplica replica)
@@ -154,7 +209,6 @@ public final class Cluster
     private void configure(final BrokerContext ctx)
     {
         ctx.journal().set(JournalContext.RETENTION_LENGTH, 0L)
-            .set(JournalContext.DISK_DELETE_PERCENT, 85)
             .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10))
             .set(JournalContext.KEY_INDEX_MEMORY, 1L << 20)
             .set(JournalContext.SCRUB_INTERVAL, SECONDS.toNanos(simulation.random("scrub").nextInt(1, 9)));
@@ -169,9 +223,8 @@ public final class Cluster
             .set(BrokerContext.MAX_TOPICS, 48)
             .set(BrokerContext.MAX_QUEUES, 96)
             .set(BrokerContext.MAX_GROUPS, 32)
-            .set(BrokerContext.DELAY_LEVELS, Stream.of(1, 1, 50, 20_000).map(MILLISECONDS::toNanos).toList())
+            .set(BrokerContext.DELAY_LEVELS, DELAY_LEVELS_MS.stream().map(MILLISECONDS::toNanos).toList())
             .set(BrokerContext.TRANSACTION_TIMEOUT, MILLISECONDS.toNanos(300))
-            .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, MILLISECONDS.toNanos(700))
-            .set(BrokerContext.TRANSACTION_MAX_CHECKS, Checker.MAX_CHECKS);
+            .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, MILLISECONDS.toNanos(700));
     }
 }

@@ -7,6 +7,7 @@ import io.perigee.broker.everything.check.Checker;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.BatchLayout;
@@ -23,10 +24,11 @@ import java.util.TreeSet;
 /** Reports each record of a broker to the checker when it is first committed, which is before any client can see it. */
 public final class LogObserver
 {
-    /** The length of the log that retention must keep. A limit or a full disk lowers it. */
-    public long keptLength = Long.MAX_VALUE;
     /** The positions of the recalls that no damage has hit. */
     public final TreeSet<Long> intactRecalls = new TreeSet<>();
+
+    /** A longer log may lose records before their retention has passed. Only a choice of the operator lowers it. */
+    long keptLength = Long.MAX_VALUE;
 
     private final Checker checker;
     private final BrokerLog log;
@@ -35,6 +37,7 @@ public final class LogObserver
     private final RecordView view = new RecordView();
     private final EntryReader entries = new EntryReader();
     private Broker source;
+    private String boot;
     private LogReader reader;
     private long startPosition;
     private long highestPosition;
@@ -71,6 +74,8 @@ public final class LogObserver
         if (broker != source)
         {
             source = broker;
+            boot = replica.address() + " " + replica.context().transport().address().bootIdLow() + " " +
+                replica.context().transport().address().bootIdHigh();
             reader = commitLog.newReader();
             if (!isMember)
             {
@@ -97,8 +102,10 @@ public final class LogObserver
         {
             startPosition = minPosition;
             checker.note(() -> log.broker + " starts at " + startPosition);
-            checker.require(highestPosition - startPosition >= keptLength,
-                Verdict.LOST, () -> "the log starts at " + startPosition + " and ends at " + highestPosition);
+            if (highestPosition - startPosition < keptLength)
+            {
+                log.requireAge(startPosition, replica.context().journal().get(JournalContext.RETENTION_TIME));
+            }
             log.onRemoved(startPosition);
         }
     }
@@ -132,7 +139,7 @@ public final class LogObserver
         final RecordView record = view.wrap(reader.buffer(), reader.offset());
         switch (record.type())
         {
-            case RecordType.TERM -> log.onTerm(position);
+            case RecordType.TERM -> log.onTerm(position, boot);
             case RecordType.TOPIC -> log.onTopic(record.topicId(), record.buffer().getStringWithoutLengthAscii(
                 record.bodyOffset() + Long.BYTES, record.bodyLength() - Long.BYTES), position);
             case RecordType.TOPIC_DELETE -> log.onTopicDeleted(record.topicId(), position);

@@ -1,0 +1,83 @@
+package io.perigee.broker.everything.world;
+
+import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Stored;
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.client.Admin;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/** The operator moves each group that reports a wait past the messages that are gone, as {@code groups skip} does. */
+public final class GapSkipping
+{
+    /** A broker lists a wait within a second. */
+    private static final long LISTING_NS = MILLISECONDS.toNanos(1_200);
+    /** It lists it for so long after its end. */
+    private static final long STALE_NS = SECONDS.toNanos(6);
+    private static final int MAX_LAST_RUNS = 30;
+
+    private final World world;
+    private final Map<String, Long> endedNs = new HashMap<>();
+    private int skipCount;
+
+    public GapSkipping(final World world)
+    {
+        this.world = world;
+    }
+
+    /** Returns whether a group was moved. */
+    public boolean run()
+    {
+        final int countBefore = skipCount;
+        world.cluster.brokers.stream().map(world.checker::log).filter(BrokerLog::hasLostMessages).forEach((log) ->
+            world.operator.attempt(log.broker, (admin) -> admin.listWaitingQueues().stream()
+            .filter((wait) -> !wait.group().isEmpty()).forEach((wait) -> skip(admin, log, wait))));
+
+        return skipCount > countBefore;
+    }
+
+    /** End also the waits that hold up no message yet. */
+    public void finish()
+    {
+        boolean mayWait = world.applications.stream().anyMatch(Application::hasReportedWait);
+        for (int i = 0; mayWait; i++)
+        {
+            world.checker.require(i < MAX_LAST_RUNS, Verdict.STUCK, () -> "a wait returns after each skip: " + endedNs);
+            world.pass(LISTING_NS);
+            mayWait = run();
+        }
+    }
+
+    private boolean isNewLoss(final BrokerLog log, final WaitingQueue wait)
+    {
+        return ErrorCode.WAITS_AFTER_LOSS == wait.reason() &&
+            world.simulation.nowNs() - endedNs.getOrDefault(log.broker + wait, -STALE_NS) >= STALE_NS;
+    }
+
+    private void skip(final Admin admin, final BrokerLog log, final WaitingQueue wait)
+    {
+        final long committed = admin.committedOffset(wait.group(), wait.topic(), wait.queueId());
+        final long minOffset = admin.queueOffsets(wait.topic(), wait.queueId()).minOffset();
+        final List<Stored> queue = log.queue(wait.topic(), wait.queueId());
+        final long from = committed < 0 ? minOffset : committed;
+        final long start = Math.max(from, minOffset);
+        final long to = start + queue.stream().skip(start).takeWhile(Stored::isGone).count();
+        world.note(() -> wait.describe() + "; it has committed " + committed + ", and can continue at " + to);
+        if (isNewLoss(log, wait) || from <= wait.queueOffset() && wait.queueOffset() < to)
+        {
+            world.checker.groups().stream().filter((group) -> wait.group().equals(group.name))
+                .forEach((group) -> group.onSkipped(queue.stream().limit(to).skip(from).toList()));
+            admin.resetQueues(wait.group(), wait.topic(), new TreeMap<>(Map.of(wait.queueId(), to)));
+            skipCount++;
+            endedNs.put(log.broker + wait, world.simulation.nowNs());
+        }
+    }
+}
