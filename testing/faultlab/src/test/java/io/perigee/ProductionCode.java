@@ -63,7 +63,7 @@ final class ProductionCode
         "lowlatency.session.Deadline", "lowlatency.session.RequestProxy", "lowlatency.session.Result",
         "lowlatency.session.Sessions", "lowlatency.subscribe.delivery.QueueRead",
         "lowlatency.subscribe.delivery.QueueReads", "lowlatency.session.SourceCheck", "shared.KeyRoute",
-        "shared.Namespace",
+        "shared.Namespace", "lowlatency.admin.GroupStartCalls", "shared.start.StartReading",
         "shared.TopicFilter", "shared.TopicRoutes", "shared.TransactionSession", "shared.reply.ReplyInbox"))
         .as("types of the client for the gateway");
 
