@@ -58,6 +58,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class StoredSamplesTest
 {
     private static final long AFTER_RETRY_MS = TimeUnit.HOURS.toMillis(3);
+    private static final long PLACEMENTS_TIME_MS = 1_799_172_000_000L;
     private static final int SEARCH_STEP = 7;
     private static final int TIMERS_VERSION = 4;
     private static final String RETRY_TOPIC = "%RETRY%risk";
@@ -300,6 +301,20 @@ class StoredSamplesTest
         final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
         assertEquals(sample.listing(), cluster.listing());
         assertEnforcesPolicy(cluster);
+    }
+
+    @Test
+    void shouldNameTheBrokersOfSnapshotAndLog()
+    {
+        final SampleCluster cluster = new SampleCluster(PLACEMENTS_TIME_MS)
+            .startAlone(new Sample("format-3-placements").storage(1));
+
+        try (Admin admin = cluster.client().admin("b0"))
+        {
+            assertEquals(List.of("b0 2 false", "b1 2 true", "b3 2 true"), admin.brokers("orders").stream()
+                .map((broker) -> broker.name() + " " + broker.writeQueueCount() + " " + broker.isAway()).toList());
+            assertEquals(10, admin.queueOffsets("orders", 0).maxOffset());
+        }
     }
 
     private static void assertEnforcesPolicy(final SampleCluster cluster)
