@@ -44,6 +44,7 @@ public final class Reading
     private long eventCount;
     private int firstId;
     private int riskCount;
+    private int moveCount;
 
     /** A reset demands a message again after an event, unless the log loses the reset. */
     private record Repeat(long event, int takeBackCount)
@@ -103,6 +104,22 @@ public final class Reading
         return () -> records.forEach((record) -> repeats.put(record, repeat));
     }
 
+    /**
+     * An operator starts to reset the group. The broker takes it past all messages that are removed by then.
+     *
+     * @return to be run when the reset can no longer take effect.
+     */
+    public Runnable onMove(final BrokerLog log)
+    {
+        moveCount++;
+
+        return () ->
+        {
+            moveCount--;
+            log.records.stream().filter((record) -> record.isRemoved && !record.isWaiting()).forEach(waived::add);
+        };
+    }
+
     /** An operator moves the group past messages that are gone. */
     public void onSkipped(final List<Stored> records)
     {
@@ -128,7 +145,7 @@ public final class Reading
     /** A reader that promises order must not get a message after a gap, unless the operator has moved it there. */
     void requireNoGapBefore(final Stored record, final String member)
     {
-        if (!record.isTakenBack && record.topic.exists())
+        if (!record.isTakenBack && record.topic.exists() && 0 == moveCount)
         {
             final List<Stored> queue = record.topic.queue(record.place.queueId());
             firstMissed(queue.subList(0, (int)record.offset)).ifPresent((missed) -> checker.require(false,

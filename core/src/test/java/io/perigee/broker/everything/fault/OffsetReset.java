@@ -3,6 +3,7 @@ package io.perigee.broker.everything.fault;
 import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Reading;
 
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** The operator moves a group at one broker, forwards or backwards. */
@@ -29,7 +30,7 @@ final class OffsetReset extends Fault
                 .map((queueId) -> log.queue(group.topic, queueId).size()).min().orElseThrow());
             world.note(() -> "of " + group.name + " at " + log.broker + " to " + offset);
             final Runnable onDone = group.onReset(log, queueCount, offset);
-            admin.resetOffsets(group.name, group.topic, offset);
+            world.operator.move(List.of(group), log, () -> admin.resetOffsets(group.name, group.topic, offset));
             onDone.run();
         });
     }

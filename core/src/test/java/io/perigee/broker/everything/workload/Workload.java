@@ -11,6 +11,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 /** A program that uses one feature, over all the lives of its process. */
 public abstract class Workload
 {
@@ -47,9 +49,14 @@ public abstract class Workload
             return;
         }
         program.review(this::unprocessed);
-        if (null != namedBrokers && !namedBrokers.equals(world.cluster.brokers) && process.isRunning())
+        if (null != namedBrokers && !namedBrokers.equals(world.cluster.brokers) && process.isAlive())
         {
-            process.exit();
+            if (process.isRunning())
+            {
+                process.exit();
+            }
+            process.kill();
+            world.takeoverNs = world.simulation.nowNs() + MILLISECONDS.toNanos(Application.SESSION_TIMEOUT_MS);
         }
         if (null == process || !process.isAlive())
         {

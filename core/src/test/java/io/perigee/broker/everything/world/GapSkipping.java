@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.world;
 
 import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.client.Admin;
@@ -73,9 +74,11 @@ public final class GapSkipping
         world.note(() -> wait.describe() + "; it has committed " + committed + ", and can continue at " + to);
         if (isNewLoss(log, wait) || from <= wait.queueOffset() && wait.queueOffset() < to)
         {
-            world.checker.groups().stream().filter((group) -> wait.group().equals(group.name))
-                .forEach((group) -> group.onSkipped(queue.stream().limit(to).skip(from).toList()));
-            admin.resetQueues(wait.group(), wait.topic(), new TreeMap<>(Map.of(wait.queueId(), to)));
+            final List<Reading> groups =
+                world.checker.groups().stream().filter((group) -> wait.group().equals(group.name)).toList();
+            groups.forEach((group) -> group.onSkipped(queue.stream().limit(to).skip(from).toList()));
+            world.operator.move(groups, log,
+                () -> admin.resetQueues(wait.group(), wait.topic(), new TreeMap<>(Map.of(wait.queueId(), to))));
             skipCount++;
             endedNs.put(log.broker + wait, world.simulation.nowNs());
         }

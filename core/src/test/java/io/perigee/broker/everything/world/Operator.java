@@ -1,5 +1,7 @@
 package io.perigee.broker.everything.world;
 
+import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
@@ -93,6 +95,22 @@ public final class Operator
             world.note(() -> "the operator fails at " + broker + ": " + ex.code());
             lastFailure = ex;
             return false;
+        }
+    }
+
+    /** Reset groups. A request without an answer can take effect until its session ends. */
+    public void move(final List<Reading> groups, final BrokerLog log, final Runnable reset)
+    {
+        final List<Runnable> ends = groups.stream().map((group) -> group.onMove(log)).toList();
+        try
+        {
+            reset.run();
+            ends.forEach(Runnable::run);
+        }
+        catch (final PerigeeException ex)
+        {
+            world.simulation.queue().schedule(SECONDS.toNanos(2), () -> ends.forEach(Runnable::run));
+            throw ex;
         }
     }
 
