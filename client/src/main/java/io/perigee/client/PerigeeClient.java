@@ -230,7 +230,8 @@ public final class PerigeeClient implements AutoCloseable
     {
         NameChecks.checkGroup(group);
         Objects.requireNonNull(handler, "the handler is null");
-        return new DefaultTransactionPublisher(context, newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true),
+        return new DefaultTransactionPublisher(context,
+            newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true).paired(),
             group, handler, reporter("transaction publisher", topic));
     }
 
@@ -250,7 +251,7 @@ public final class PerigeeClient implements AutoCloseable
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the timeout of requests must be more than 0");
         }
         final PerigeeClient replies = auxiliary();
-        return new DefaultRequester(context, newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true),
+        return new DefaultRequester(context, newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true).paired(),
             (broker, tag) -> new ReplyInbox(broker, tag, replies::addSubscriber, replies::admin, context.nanoClock()),
             timeout, reporter("requester", topic));
     }

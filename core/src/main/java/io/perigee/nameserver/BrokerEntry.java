@@ -33,6 +33,7 @@ final class BrokerEntry
     private boolean hasAllTopics;
     private boolean hasSentPlacements;
     private long trackedVersion;
+    private String lostTopic;
     private int beatIntervalMs;
     private long firstBeatNs;
     private long lastBeatNs;
@@ -167,6 +168,17 @@ final class BrokerEntry
     boolean isAuthoritative()
     {
         return hasAnswered && hasAllTopics && hasSentPlacements && (leaderTerm < 0 || leaderTerm == term);
+    }
+
+    /** A topic that only a former log of this broker had, and that other brokers still have; null if there is none. */
+    String lostTopic()
+    {
+        return lostTopic;
+    }
+
+    void lostTopic(final String topicName)
+    {
+        lostTopic = topicName;
     }
 
     /** The version of the {@link PlacementTracker} that has last seen this entry. */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a route may lack brokers: after the start of the NameServer, while brokers send their topics and
- * placements, and while a topic is created at one broker after the other.
+ * Decides whether a route may lack brokers: after the start of the NameServer, while brokers send their topics,
+ * and while a topic is created at one broker after the other.
  * Each of these ends after a bounded time.
  * <p>
  * A NameServer stores nothing, so the brokers carry the size of its table over a restart: each reply contains the
@@ -80,8 +80,7 @@ final class Completeness
         final boolean isNewCluster = hasNewBroker && !hasOldBroker;
         final long warmUpNs = WARM_UP_NS + (hasNewBroker || hasOldBroker ? 0 : handshakeNs);
         return nowNs - startNs < warmUpNs && !isNewCluster || isAwaitingBrokers(nowNs) ||
-            isAwaitingPlacements(nowNs) || !topicName.isEmpty() &&
-            (isLoading(topicName, nowNs) || isBeingCreated(topicName, nowNs));
+            !topicName.isEmpty() && (isLoading(topicName, nowNs) || isBeingCreated(topicName, nowNs));
     }
 
     /** Brokers that are registered or awaited. */
@@ -109,7 +108,7 @@ final class Completeness
     }
 
     /** Only the placements name the brokers that were away when this NameServer started. */
-    private boolean isAwaitingPlacements(final long nowNs)
+    boolean isAwaitingPlacements(final long nowNs)
     {
         return table.entries().stream()
             .anyMatch((entry) -> !entry.hasSentPlacements() && nowNs - entry.firstBeatNs() < LOADING_NS) &&

@@ -25,13 +25,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 import static io.perigee.nameserver.NameServerContext.BROKER_TIMEOUT;
 import static io.perigee.nameserver.NameServerContext.MAX_BROKERS;
@@ -79,7 +77,8 @@ public final class NameServer implements Agent
     private final long scanIntervalNs;
     private final long brokerLimit;
     private final long topicLimit;
-    private Set<String> awayNames = Set.of();
+    /** What was reported last about each broker that is away, from the cluster or from a topic. */
+    private Map<String, String> absences = Map.of();
     private long nextScanNs;
     private long nextRevocationNs;
     private long nextRefusalWarningNs;
@@ -174,13 +173,22 @@ public final class NameServer implements Agent
     /** Once for each absence. */
     private void reportAway()
     {
-        final Set<String> before = awayNames;
-        awayNames = placements.away("", Map.of()).stream().map(Placement::brokerName)
-            .collect(Collectors.toCollection(TreeSet::new));
-        counters.onAway(awayNames.size());
-        awayNames.stream().filter((name) -> !before.contains(name)).map(BrokerEntry::printable).forEach((name) ->
-            warningHandler.accept(ErrorCode.BROKER_AWAY.label() + ": broker " + name + " is away, so its readers " +
-            "and the sends for its keys wait. " + ErrorCode.BROKER_AWAY.hint().replace("NAME", name)));
+        final Map<String, String> before = absences;
+        absences = new TreeMap<>();
+        for (final Placement membership : placements.away("", Map.of()))
+        {
+            final String name = BrokerEntry.printable(membership.brokerName());
+            absences.put(name, "is away, so its readers and the sends for its keys wait. Start it. If it never " +
+                "returns, run 'perigee cluster remove " + name + "', which moves its keys to other queues.");
+        }
+        table.masters().values().stream().filter((master) -> null != master.lostTopic()).forEach((master) ->
+            absences.put(master.printableName(), "has a new log that lacks its former topics, so the sends for its " +
+            "keys fail. Create each again, first 'perigee topics create " + BrokerEntry.printable(master.lostTopic()) +
+            "'."));
+        counters.onAway(absences.size());
+        absences.entrySet().stream().filter((absence) -> !absence.getValue().equals(before.get(absence.getKey())))
+            .forEach((absence) -> warningHandler.accept(
+            ErrorCode.BROKER_AWAY.label() + ": broker " + absence.getKey() + " " + absence.getValue()));
     }
 
     private boolean isRevoked(final BrokerEntry entry)
@@ -218,6 +226,13 @@ public final class NameServer implements Agent
         final int firstBroker = Math.max(0, routeQuery.firstBroker());
         final String topicName = routeQuery.topicName();
         counters.onQuery();
+        if (completeness.isAwaitingPlacements(nowNs))
+        {
+            // Even a partial route must name the first broker of its topic, to which publishers send keys.
+            send(sender, reply.noRouteYet(correlationId));
+            return;
+        }
+
         final int scope = routeQuery.scope();
         final boolean isPartial = completeness.isPartial(RouteScope.NAMED_MASTER == scope ? "" : topicName, nowNs);
         send(sender, reply.route(correlationId, topicName, scope, firstBroker, table, placements, isPartial));
@@ -280,6 +295,11 @@ public final class NameServer implements Agent
         brokerRegister.sbeRewind();
         topics = brokerRegister.topics();
         final ErrorCode status = register(entry, sender, address, topics);
+        if (ErrorCode.LIMIT_REACHED == status)
+        {
+            // The broker pauses now, and the routes of the others must not wait for it.
+            entry.onAllPlacements();
+        }
         final long reachedLimit = ErrorCode.LIMIT_REACHED == status ? topicLimit : Limit.NONE;
         final int length = reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
             completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs));

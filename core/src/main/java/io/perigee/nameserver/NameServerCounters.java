@@ -123,7 +123,7 @@ public final class NameServerCounters
         return plainBrokers.get();
     }
 
-    /** Brokers of the cluster that had no registered replica at the last scan. */
+    /** Brokers that were away from the cluster, or from a topic, at the last scan. */
     public long awayBrokers()
     {
         return awayBrokers.get();

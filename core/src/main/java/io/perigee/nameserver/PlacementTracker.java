@@ -109,12 +109,17 @@ final class PlacementTracker
             name, topicName, 0, master.logId(), route.readQueueCount(), route.writeQueueCount(), "")));
 
         int surplus = 0;
+        master.lostTopic(null);
         for (final Placement placement : placements.topicsOf(name))
         {
-            if (!placement.hasEnded() && null == master.topic(placement.topicName()) &&
-                (isDeleted(placement, master) || isLostEverywhere(placement.topicName(), masters)))
+            final boolean isMissing = !placement.hasEnded() && null == master.topic(placement.topicName());
+            if (isMissing && (isDeleted(placement, master) || isLostEverywhere(placement.topicName(), masters)))
             {
                 put(new Placement(name, placement.topicName(), 0, master.logId(), 0, 0, ""));
+            }
+            else if (isMissing && null == master.lostTopic())
+            {
+                master.lostTopic(placement.topicName());
             }
             surplus += placement.hasEnded() ? 1 : -1;
         }
@@ -128,10 +133,14 @@ final class PlacementTracker
         }
     }
 
-    /** A topic that another log had is lost, not deleted: its keys wait until an operator creates it there again. */
+    /**
+     * A topic that another log had is lost, not deleted: its keys wait until an operator creates it there again. The
+     * topics whose names start with '%' have no keys, and are created when they are needed.
+     */
     private static boolean isDeleted(final Placement placement, final BrokerEntry master)
     {
-        return null != master && master.isLoaded() && master.logId() == placement.logId();
+        return null != master && master.isLoaded() &&
+            (master.logId() == placement.logId() || placement.topicName().startsWith("%"));
     }
 
     /** Whether no broker has a topic, or may return with it. */

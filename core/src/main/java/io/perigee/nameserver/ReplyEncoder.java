@@ -130,6 +130,16 @@ final class ReplyEncoder
         return MessageHeaderEncoder.ENCODED_LENGTH + routeReply.encodedLength();
     }
 
+    /** A partial route without brokers. */
+    int noRouteYet(final long correlationId)
+    {
+        routeReply.wrapAndApplyHeader(buffer, 0, header).correlationId(correlationId)
+            .status(ErrorCode.NO_BROKER.status()).firstBroker(0).tableVersion(0).brokerCount(0).partial(1)
+            .brokersCount(0);
+
+        return MessageHeaderEncoder.ENCODED_LENGTH + routeReply.encodedLength();
+    }
+
     /** The reply to a broker that is not in the table. */
     int unregistered(final long correlationId, final ErrorCode status)
     {

@@ -54,7 +54,7 @@ class AwayBrokersTest extends NameServerFixture
     }
 
     @Test
-    void shouldGiveNoCompleteRouteWithoutTheStoppedBrokerAfterARestart()
+    void shouldGiveNoRouteWithoutTheStoppedBrokerAfterARestart()
     {
         start("b1", new FakeTopics().addMany("t", 900).add("orders"));
         start("b2", new FakeTopics().addMany("t", 900).add("orders"));
@@ -67,7 +67,7 @@ class AwayBrokersTest extends NameServerFixture
         while (running.get("b1").doWork() + nameServer.doWork() > 0)
         {
             final String route = route("orders");
-            assertTrue(asker.isPartial() || "b1:901 b2:901 away".equals(route), route);
+            assertTrue(asker.isPartial() && route.isEmpty() || route.contains("b2:901 away"), route);
         }
         pass(2000);
         assertEquals("b1:901 b2:901 away", route("orders"));
@@ -109,9 +109,13 @@ class AwayBrokersTest extends NameServerFixture
         start("b2", new FakeTopics());
         assertEquals("b1:1 b2:1 away", route("orders"));
         assertEquals("b1:0 b2:0", route(""));
+        pass(10_000);
+        assertEquals(1, counters.awayBrokers());
+        assertTrue(warnings.get(0).contains("perigee topics create orders"), warnings.get(0));
 
         logs.get("b2").add("orders");
-        pass(1000);
+        pass(10_000);
+        assertEquals(0, counters.awayBrokers());
         assertEquals("b1:1 b2:1", route("orders"));
     }
 

@@ -150,7 +150,8 @@ public enum ErrorCode
         "Watch fewer keys or tags, or use prefixes. If the broker is full, raise perigee.broker.max.watch.memory."),
     /** A broker of the cluster or of a topic is not registered with it. */
     BROKER_AWAY(1052, "the broker is away",
-        "Start it. If it never returns, run 'perigee cluster remove NAME', which moves its keys to other queues."),
+        "Start it. If it never returns, run 'perigee cluster remove NAME', which moves its keys to other queues. " +
+        "If it runs with a new log, create the topic again."),
 
     /** Fewer read queues would hide messages or last values. */
     QUEUES_UNREAD(1053, "the queues to remove have unread messages or last values",

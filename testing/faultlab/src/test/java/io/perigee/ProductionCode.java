@@ -169,6 +169,7 @@ final class ProductionCode
             "index.TimerFile",
             "log.CommitLog",
             "log.DamageListener",
+            "log.LeaderRetention",
             "log.LogRepairs",
             "log.RepairingReader",
             "log.DataDirectoryCheck",

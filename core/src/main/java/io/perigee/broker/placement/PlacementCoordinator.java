@@ -75,10 +75,11 @@ public final class PlacementCoordinator implements Feature.Timed
         return writer.appendMetadata(RecordType.PLACEMENTS, 0, body, body.capacity());
     }
 
-    /** Only an operator's removal may use the reserve of a full disk. */
+    /** On a full disk they share a part of the reserve with waiting messages. */
     private boolean hasRoom(final List<Placement> news)
     {
-        return !writer.isStorageLimited() && writer.hasWindow() && writer.tableSpace().hasRoom(RowCost.TOPIC,
+        return writer.hasRoomForWaiting(Placement.encode(news).length) && writer.hasWindow() &&
+            writer.tableSpace().hasRoom(RowCost.TOPIC,
             news.stream().filter((each) -> null == committed().get(each.brokerName(), each.topicName())).count());
     }
 }

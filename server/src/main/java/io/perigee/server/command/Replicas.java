@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -131,6 +132,29 @@ final class Replicas
         checkAdmitted();
         faults.addAll(refusals);
 
+        return faults.isEmpty() ? lostTopics() : faults;
+    }
+
+    /** One line for each topic that the new log of a broker lacks. Only a topic that is not at all brokers can. */
+    private List<String> lostTopics()
+    {
+        final List<String> names = registered.stream().map(BrokerInfo::name).distinct().toList();
+        final Map<String, Integer> brokerCounts = new TreeMap<>();
+        final List<String> faults = new ArrayList<>();
+        for (final String name : names.size() > 1 ? names : List.<String>of())
+        {
+            try (Admin admin = perigee.admin(name))
+            {
+                admin.listTopics().forEach((topic) -> brokerCounts.merge(topic.name(), 1, Integer::sum));
+            }
+        }
+        try (Admin admin = perigee.admin())
+        {
+            brokerCounts.keySet().stream().filter((it) -> !it.startsWith("%") && brokerCounts.get(it) < names.size())
+                .forEach((topic) -> BrokerAdmins.brokers(admin, topic).stream().filter(BrokerInfo::isAway).forEach(
+                (broker) -> faults.add(broker.name() + ": its new log lacks a former topic. Run 'perigee topics " +
+                "create " + topic + " --queues " + broker.writeQueueCount() + "'.")));
+        }
         return faults;
     }
 

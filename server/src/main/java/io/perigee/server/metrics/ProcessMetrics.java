@@ -65,7 +65,7 @@ public final class ProcessMetrics
     private static void writeNameServer(final MetricsWriter out, final NameServerCounters counters)
     {
         out.metric("perigee_nameserver_brokers", "Registered brokers.").series().value(counters.brokers());
-        out.metric("perigee_nameserver_away_brokers", "Brokers of the cluster without a registered replica.").series()
+        out.metric("perigee_nameserver_away_brokers", "Brokers that are away from the cluster or a topic.").series()
             .value(counters.awayBrokers());
         out.metric("perigee_nameserver_plain_brokers", "Brokers that are registered without TLS.").series()
             .value(counters.plainBrokers());

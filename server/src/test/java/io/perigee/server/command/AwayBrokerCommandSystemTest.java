@@ -84,6 +84,22 @@ class AwayBrokerCommandSystemTest
     }
 
     @Test
+    void shouldNameTheTopicsThatANewLogLacks() throws Exception
+    {
+        run(ExitCode.OK, "topics create orders --queues 2");
+        second.terminate();
+        second.awaitExit();
+        Files.move(directory.resolve("b2"), directory.resolve("lost"));
+        second = broker("b2");
+        second.awaitLine("ready in ");
+
+        assertEquals(List.of("b2: its new log lacks a former topic. Run 'perigee topics create orders --queues 2'."),
+            run(ExitCode.PARTIAL, "cluster health").lines());
+        run(ExitCode.OK, "topics create orders --queues 2");
+        run(ExitCode.OK, "cluster health --wait 10s");
+    }
+
+    @Test
     @Tag("long")
     void shouldReadAndReplyAtABrokerThatTheTopicGains() throws Exception
     {

@@ -7,6 +7,7 @@ import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.client.Requester;
 import io.perigee.client.Step;
 import io.perigee.client.producer.selector.SelectMessageQueueByHash;
 import io.perigee.common.message.MessageQueue;
@@ -104,6 +105,22 @@ class AwayBrokerKeysTest
                     assertEquals(first, publisher.broker().name());
                 }
             }
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:2", brokers = 2, replicas = 1)
+    void shouldRefuseTheKeyOfARequestAtAnotherBroker(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            client.admin(client.admin().brokers(Shop.TOPIC).get(0).name()).drainBroker();
+            cluster.advance(Duration.ofSeconds(1));
+            final Requester requester = client.addRequester(Shop.TOPIC, "", TIMEOUT);
+            requester.awaitConnected(TIMEOUT);
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[] {'k'});
+
+            assertEquals(Publisher.KEY_AT_OTHER_BROKER,
+                requester.request(new OutgoingMessage().keys(bytes, 0, 1).body(bytes, 0, 1)));
         }
     }
 

@@ -376,6 +376,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public void trimLog(final long position)
     {
+        checkWhole("");
         calls.get(ReplicaCalls.replica(ReplicaAction.TRIM, 0, position), "", NEEDS_ADMIN);
     }
 
@@ -407,6 +408,7 @@ public final class DefaultAdmin implements Admin
     @Override
     public List<WaitingQueue> listWaitingQueues()
     {
+        checkWhole("");
         return calls.get(GroupCalls.waits(new ArrayList<>()), "", "");
     }
 

@@ -113,6 +113,13 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         return this;
     }
 
+    /** For a publisher with a companion at its broker, which it cannot leave: a substitute refuses keys. */
+    public DefaultPublisher paired()
+    {
+        stepResolver.keyBrokerCheck(() -> connection.isAtSubstitute() ? (int)KEY_AT_OTHER_BROKER : (int)SENDABLE);
+        return this;
+    }
+
     @Override
     public Publisher ackHandler(final AckHandler handler)
     {
