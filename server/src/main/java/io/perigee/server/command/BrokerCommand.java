@@ -10,7 +10,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServerContext;
-import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
@@ -168,7 +167,7 @@ final class BrokerCommand implements Callable<Integer>
         }
         return client.request(terminal, "", (brokers) ->
         {
-            BrokerAdmins.checkName(brokerName, brokers.names());
+            brokers.retain(brokerName);
             brokers.request(brokerName, (admin) -> admin.requireSlaves(count));
             return client.isJson() ? new JsonText().beginObject()
                 .field("broker", brokerName).field("requiredSlaves", count).endObject().toString() :

@@ -360,6 +360,7 @@ final class ClusterCommand implements Callable<Integer>
     {
         return options.request(terminal, "", (brokers) ->
         {
+            brokers.retain(name);
             brokers.request(name, change);
             return options.isJson() ?
                 new JsonText().beginObject().field("broker", name).field("state", state).endObject().toString() :

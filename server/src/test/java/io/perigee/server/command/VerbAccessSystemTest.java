@@ -109,7 +109,7 @@ class VerbAccessSystemTest implements TransactionListener
         groups list             |                                       | stranger  | member
         groups describe         | risk                                  | reader    | member
         groups reset-offset     | risk --topic orders --to earliest     | worker    | manager
-        groups skip             | risk --topic orders                   | worker    | manager
+        groups skip             | risk --topic orders                   | reader    | mighty
         groups delete           | risk                                  | worker    | manager
         clients                 |                                       | reader    | monitor
         clients list            | --topic orders                        | reader    | monitor

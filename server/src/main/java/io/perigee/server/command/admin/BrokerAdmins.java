@@ -282,10 +282,9 @@ public final class BrokerAdmins implements AutoCloseable
         return results;
     }
 
-    /** Send requests to one broker, and {@link #retain} only that. */
+    /** Send requests to one broker. */
     public void request(final String name, final Consumer<Admin> requests)
     {
-        retain(name);
         if (away.contains(name))
         {
             throw new CommandException(ErrorCode.BROKER_AWAY, faults(), awayFix());
