@@ -24,7 +24,8 @@ class BothApisSettingsTest extends ConsumerFixture
     private static final Map<Setting<?>, String> TEXTS = Map.of(
         ClientContext.NAMESERVERS, "simulation.invalid:9876", ClientContext.CLIENT_ID, "own",
         ClientContext.LINKS, "own", ClientContext.ADMIN_TOKEN, "secret", ClientContext.ROUTE_INTERVAL, "2s",
-        ClientContext.ORDERLY_LEASE, "1s", ClientContext.MAX_IN_FLIGHT, "100");
+        ClientContext.ORDERLY_LEASE, "1s", ClientContext.MAX_IN_FLIGHT, "100", ClientContext.GAPS, "skip",
+        ClientContext.LAST_VALUE_BROKER, "named");
 
     private final Properties before = (Properties)System.getProperties().clone();
 
