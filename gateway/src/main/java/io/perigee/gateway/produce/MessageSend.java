@@ -35,6 +35,12 @@ class MessageSend extends Send
     }
 
     @Override
+    boolean hasKeys()
+    {
+        return message.keysLength() > 0;
+    }
+
+    @Override
     List<OutgoingMessage> keyedMessages()
     {
         return message.isHalf() || Delay.NONE != message.delayKind() ? List.of() : List.of(message);

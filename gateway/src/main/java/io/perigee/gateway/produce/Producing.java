@@ -62,7 +62,7 @@ public final class Producing
         this.sessions = sessions;
         this.groupTopics = groupTopics;
         this.requestReply = new RequestReply(loop, cluster, sends::get);
-        this.silentBrokers = new SilentBrokers(loop, cluster);
+        this.silentBrokers = new SilentBrokers(loop, cluster, this::add);
         final KeyRoutes keyRoutes = new KeyRoutes(loop, cluster, lastValueQueue);
         cluster.onBroker((broker) ->
         {
@@ -103,9 +103,32 @@ public final class Producing
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            add(silentBrokers.address(new BatchSend(request, message, loop, sessions, batchEntries)));
+            addOrMove(new BatchSend(request, message, loop, sessions, batchEntries));
         }
-        else if (SystemTopics.groupStart(message.topic()) > 0)
+        else if (SystemTopics.groupStart(message.topic()) > 0 || null != message.transactionGroup() ||
+            RequestReply.isRequest(message))
+        {
+            addAtOwnBroker(request, message);
+        }
+        else
+        {
+            addOrMove(new MessageSend(request, message));
+        }
+    }
+
+    private void addOrMove(final Send send)
+    {
+        if (!silentBrokers.tryMove(silentBrokers.address(send)))
+        {
+            checkRightIfAbsent(send.request, send.broker, send.topic);
+            add(send);
+        }
+    }
+
+    private void addAtOwnBroker(final Request request, final IncomingMessage message)
+    {
+        checkRightIfAbsent(request, request.broker(), message.topic());
+        if (SystemTopics.groupStart(message.topic()) > 0)
         {
             message.properties().remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
             groupTopics.accept(request, message, (routed) -> add(new MessageSend(request, routed)));
@@ -114,13 +137,18 @@ public final class Producing
         {
             add(transactions.get(request.broker()).begin(request, message));
         }
-        else if (RequestReply.isRequest(message))
+        else
         {
             requestReply.onRequest(request, message);
         }
-        else
+    }
+
+    /** A one-way send for an absent broker has so far passed the policy of another one. */
+    private static void checkRightIfAbsent(final Request request, final Broker broker, final String topic)
+    {
+        if (broker.isAbsent())
         {
-            add(silentBrokers.address(new MessageSend(request, message)));
+            request.caller().at(broker).require(Right.WRITE, topic);
         }
     }
 

@@ -26,6 +26,8 @@ abstract class Send implements SendQueue.Entry
     int queueId;
     /** Whether {@link KeyRoutes} has changed its broker. */
     boolean isAtBrokerOfKey;
+    /** How often {@link SilentBrokers} may still pass it to another broker. */
+    int remainingMoves;
 
     /** The state of {@link GatewaySends}. */
     long startNs;
@@ -82,6 +84,14 @@ abstract class Send implements SendQueue.Entry
             response.with(MessageConst.PROPERTY_TRACE_SWITCH, true);
         }
         request.reply(response);
+    }
+
+    /**
+     * Whether one of its messages has a key.
+     */
+    boolean hasKeys()
+    {
+        return keyedMessages().stream().anyMatch((message) -> message.keysLength() > 0);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorKind;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Right;
 
@@ -18,14 +19,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Finds the sends that a client should repeat at another broker. The session of a killed broker outlasts a client's
  * timeout, but its keep-alives stop. Those of a broker that is only slow continue. An absent, drained or read-only
- * broker stays in the routes, so its sends are repeated too. Only the client can move a send, because the request does
- * not show whether a selector has chosen its queue.
+ * broker stays in the routes, so its sends are repeated too. The client moves a send, because the request does not
+ * show whether a selector has chosen its queue. No client repeats a one-way send, so the gateway moves that itself,
+ * unless it has keys.
  */
 final class SilentBrokers
 {
@@ -43,12 +47,18 @@ final class SilentBrokers
     private final Loop loop;
     private final Cluster cluster;
     private final Redirects redirects;
+    private final Consumer<Send> toOtherBroker;
+    /** Of one-way sends that wait for a route. */
+    private int movingCount;
+    private int nextTaker;
 
-    SilentBrokers(final Loop loop, final Cluster cluster)
+    SilentBrokers(final Loop loop, final Cluster cluster, final Consumer<Send> toOtherBroker)
     {
         this.loop = loop;
         this.cluster = cluster;
         this.redirects = new Redirects(loop);
+        this.toOtherBroker = toOtherBroker;
+        loop.beforeClose(() -> 0 == movingCount);
     }
 
     Silence watch(final Broker broker, final DefaultPublisher publisher)
@@ -72,6 +82,7 @@ final class SilentBrokers
     Send address(final Send send)
     {
         final Command command = send.request.command();
+        send.remainingMoves = command.isOneWay() && !send.hasKeys() ? silenceByBroker.size() : 0;
         final Silence named = silenceByBroker.get(command.text("n", command.text("bname", "")));
         if (null == named || named.broker == send.broker)
         {
@@ -81,6 +92,10 @@ final class SilentBrokers
         if (send.request.awaitsResponse() && (named.hasRedirected || named.broker.isServedElsewhere()))
         {
             send.namedQueueId = -1;
+        }
+        else if (send.remainingMoves > 0 && named.broker.isAbsent())
+        {
+            send.broker = named.broker;
         }
         else if (named.broker.isAbsent())
         {
@@ -93,6 +108,18 @@ final class SilentBrokers
         }
 
         return send;
+    }
+
+    /** Pass a one-way send for an absent broker to another one, if it may move. */
+    boolean tryMove(final Send send)
+    {
+        final boolean moves = send.remainingMoves > 0 && send.broker.isAbsent();
+        if (moves)
+        {
+            silenceByBroker.get(send.broker.name()).move(send, send.broker.absence());
+        }
+
+        return moves;
     }
 
     /** Of one broker. */
@@ -115,14 +142,19 @@ final class SilentBrokers
 
         boolean shouldMove(final Send send)
         {
-            return isLasting && canMove(send) && hasTaker(route(send.topic).getNow(List.of()));
+            return isLasting && (canMove(send) || send.remainingMoves > 0) &&
+                hasTaker(route(send.topic).getNow(List.of()));
         }
 
         void fail(final Send send, final ErrorCode code)
         {
             final Refusal refusal =
                 ErrorCode.BROKER_UNREACHABLE == code && isLasting ? broker.absence() : Refusals.of(code, broker.name());
-            if (shouldMove(send))
+            if (send.remainingMoves > 0)
+            {
+                move(send, refusal);
+            }
+            else if (shouldMove(send))
             {
                 redirect(send.request, refusal);
             }
@@ -135,7 +167,11 @@ final class SilentBrokers
         /** End a send that the broker has refused. */
         void refuse(final Send send, final ErrorCode code, final Refusal refusal)
         {
-            if ((ErrorCode.BROKER_DRAINED == code || ErrorCode.TOPIC_NOT_WRITABLE == code) && canMove(send))
+            if (send.remainingMoves > 0 && (ErrorKind.OUTAGE == code.kind() || ErrorCode.TOPIC_NOT_FOUND == code))
+            {
+                move(send, refusal);
+            }
+            else if ((ErrorCode.BROKER_DRAINED == code || ErrorCode.TOPIC_NOT_WRITABLE == code) && canMove(send))
             {
                 failOrRedirect(send.request, send.topic, refusal);
             }
@@ -143,6 +179,28 @@ final class SilentBrokers
             {
                 send.request.fail(refusal);
             }
+        }
+
+        /** The other brokers of the topic take turns. Without one, the send ends with the refusal. */
+        private void move(final Send send, final Refusal refusal)
+        {
+            movingCount++;
+            route(send.topic).thenAccept((route) -> send.request.attempt(() ->
+            {
+                movingCount--;
+                final List<Silence> takers =
+                    writableOthers(route).filter((other) -> !other.isLasting && !other.broker.isAbsent()).toList();
+                if (takers.isEmpty())
+                {
+                    throw refusal;
+                }
+
+                send.broker = takers.get(Math.floorMod(nextTaker++, takers.size())).broker;
+                send.request.caller().at(send.broker).require(Right.WRITE, send.topic);
+                send.namedQueueId = -1;
+                send.remainingMoves--;
+                toOtherBroker.accept(send);
+            }));
         }
 
         private boolean canMove(final Send send)
@@ -173,9 +231,14 @@ final class SilentBrokers
 
         private boolean hasTaker(final List<BrokerInfo> route)
         {
-            return route.stream().anyMatch((other) -> Permission.isWritable(other.permission()) &&
-                other.writeQueueCount() > 0 && !other.isAway() && !other.name().equals(broker.name()) &&
-                silenceByBroker.get(other.name()).publisher.hasHeardWithin(QUIET_NS));
+            return writableOthers(route).anyMatch((other) -> other.publisher.hasHeardWithin(QUIET_NS));
+        }
+
+        private Stream<Silence> writableOthers(final List<BrokerInfo> route)
+        {
+            return route.stream().filter((other) -> Permission.isWritable(other.permission()) &&
+                other.writeQueueCount() > 0 && !other.isAway() && !other.name().equals(broker.name()))
+                .map((other) -> silenceByBroker.get(other.name()));
         }
 
         private CompletableFuture<List<BrokerInfo>> route(final String topic)

@@ -151,6 +151,7 @@ public final class HandlerTable
             throw new Refusal(ResultCode.REQUEST_CODE_NOT_SUPPORTED, "Perigee's gateway does not serve request " +
                 code + " at the port of a " + (null == request.broker() ? "NameServer" : "broker"));
         }
+        Broker withPolicy = request.broker();
         if (null != request.broker() && request.broker().isAbsent() && !DESPITE_ABSENCE.contains(code))
         {
             if (!SENDS.contains(code))
@@ -162,9 +163,11 @@ public final class HandlerTable
                 absentSends.handle(request);
                 return;
             }
+            // A one-way send may move to another broker, and the policy of the absent one may be unknown.
+            withPolicy = cluster.brokers().stream().filter((other) -> !other.isAbsent()).findFirst().orElse(withPolicy);
         }
 
-        request.authenticate(access);
+        request.authenticate(access, withPolicy);
         commonNeed.check(request);
         entry.need.check(request);
         if (WITH_OFFSETS.contains(code))

@@ -230,8 +230,8 @@ public final class Request
         observer = newObserver;
     }
 
-    void authenticate(final Access access)
+    void authenticate(final Access access, final Broker withPolicy)
     {
-        caller = access.authenticate(connection, command, broker);
+        caller = access.authenticate(connection, command, withPolicy);
     }
 }

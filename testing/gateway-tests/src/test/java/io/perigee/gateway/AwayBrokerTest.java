@@ -275,10 +275,39 @@ class AwayBrokerTest
             assertEquals(SendStatus.SEND_OK, fixture.sendAsynchronously(message()).get().getSendStatus());
         }
 
+        assertOnlyOneWaySendsWithoutKeysMove();
         try (RawClient raw = new RawClient(address(SECOND)))
         {
             final String remark = raw.call(send()).remark();
             assertTrue(remark.contains(SECOND) && remark.contains(fix), remark);
+        }
+    }
+
+    private void assertOnlyOneWaySendsWithoutKeysMove() throws Exception
+    {
+        final long storedBefore = storedAtFirst();
+        final long refusedBefore = refusedOneWaySends();
+        for (int i = 0; i < 2 * queues.size(); i++)
+        {
+            fixture.producer().sendOneway(new Message(topic, new byte[1]));
+        }
+        fixture.producer().sendOneway(new Message(topic, "", "key", new byte[1]), queues.get(2));
+
+        Await.until(() -> refusedOneWaySends() > refusedBefore && storedAtFirst() >= storedBefore + 2 * queues.size());
+        assertEquals(refusedBefore + 1, refusedOneWaySends());
+        assertEquals(storedBefore + 2 * queues.size(), storedAtFirst());
+    }
+
+    private long refusedOneWaySends()
+    {
+        return fixture.gateway().status().oneWayRefusals().getOrDefault("send", 0L);
+    }
+
+    private long storedAtFirst()
+    {
+        try (Admin admin = fixture.client().admin("b0"))
+        {
+            return admin.queueOffsets(topic, 0).maxOffset() + admin.queueOffsets(topic, 1).maxOffset();
         }
     }
 
