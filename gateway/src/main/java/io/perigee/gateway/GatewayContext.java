@@ -6,6 +6,7 @@ import io.perigee.gateway.access.Loopback;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.cluster.Ports;
+import io.perigee.gateway.consume.GroupStart;
 import io.perigee.gateway.produce.LastValueQueue;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.platform.address.HostNames;
@@ -47,6 +48,9 @@ public final class GatewayContext extends Settings<GatewayContext>
     public static final Setting<LastValueQueue> LAST_VALUE_QUEUE = Setting.choice(
         "perigee.gateway.last.value.queue", LastValueQueue.KEY,
         "Queue of a message in a last-value topic: that of its key, or the one that the client has named.");
+    public static final Setting<GroupStart> GROUP_START = Setting.choice(
+        "perigee.gateway.group.start", GroupStart.FIRST,
+        "Start of a new group that names no time: the first message, or its client's start, by default the end.");
     public static final Setting<String> SECRETS = Setting.optionalPath(
         "perigee.gateway.secrets", "File with a line USER = SECRET for each access key of RocketMQ clients.");
     public static final Setting<PlainSignatures> PLAIN_SIGNATURES = Setting.choice(

@@ -55,7 +55,8 @@ final class GatewayFeatures
 
         new Routes(cluster, access::whenAllReady).addRequests(requests);
 
-        consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
+        consuming = new Consuming(
+            loop, cluster, clients, new ReadAhead(server::isShortOfMemory), context.get(GatewayContext.GROUP_START));
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);

@@ -76,6 +76,11 @@ public record Member(
         return PUSH.equals(consumeType);
     }
 
+    public boolean startsByTime()
+    {
+        return "CONSUME_FROM_TIMESTAMP".equals(consumeFromWhere);
+    }
+
     public boolean isBroadcasting()
     {
         return "BROADCASTING".equals(messageModel);

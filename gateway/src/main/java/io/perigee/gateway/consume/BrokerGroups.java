@@ -128,9 +128,10 @@ public final class BrokerGroups
     }
 
     /** Where a group starts in a queue in which it has no offset; NONE if its client chooses that. */
-    public CompletableFuture<Long> startOffset(final String group, final QueueName queue)
+    public CompletableFuture<Long> startOffset(final String group, final QueueName queue, final boolean isPop)
     {
-        return (queue.holdsRetries() ? completedFuture(true) : newGroups.isNew(group, broker.name(), queue))
+        return (queue.holdsRetries() ?
+            completedFuture(true) : newGroups.mayChooseStart(group, broker.name(), queue, isPop))
             .thenCompose((isNew) -> isNew ? isYoung(queue).thenApply((isYoung) -> isYoung ? 0L : NONE) :
             session.range(queue).thenApply(GroupSession.Range::minOffset));
     }

@@ -36,7 +36,12 @@ public final class Consuming
     private final QueueLocks locks;
     private final Retries retries;
 
-    public Consuming(final Loop loop, final Cluster cluster, final ClientTable clients, final ReadAhead memory)
+    public Consuming(
+        final Loop loop,
+        final Cluster cluster,
+        final ClientTable clients,
+        final ReadAhead memory,
+        final GroupStart groupStart)
     {
         this.loop = loop;
         this.cluster = cluster;
@@ -44,7 +49,7 @@ public final class Consuming
         locks = new QueueLocks(loop, cluster);
         retries = new Retries(brokers::get, locks);
 
-        final NewGroups newGroups = new NewGroups(loop, cluster, brokers::get);
+        final NewGroups newGroups = new NewGroups(loop, cluster, brokers::get, groupStart);
         cluster.onBroker((broker) ->
             brokers.put(
                 broker, new BrokerGroups(loop, cluster.client().context(), broker, clients, memory, newGroups)));

@@ -1,6 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
@@ -17,10 +18,10 @@ import java.util.function.Function;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
- * Decides whether a group is new in a topic, so that its client may choose the start. RocketMQ's clients apply their
- * start to each queue without an offset, and would so skip the messages of an added queue or broker. A group is new if
- * every broker of the topic reports that it has neither offsets nor a start. It stays new while its members start,
- * in the queues that the topic had then.
+ * Decides whether a client may choose the start of its group: only as {@link GroupStart} allows, and only if the group
+ * is new in the topic. RocketMQ's clients apply their start to each queue without an offset, and would so skip the
+ * messages of an added queue or broker. A group is new if every broker of the topic reports that it has neither offsets
+ * nor a start. It stays new while its members start, in the queues that the topic had then.
  */
 final class NewGroups
 {
@@ -35,6 +36,7 @@ final class NewGroups
     private final Loop loop;
     private final Cluster cluster;
     private final Function<Broker, BrokerGroups> brokers;
+    private final GroupStart groupStart;
 
     private record Key(String group, String topic)
     {
@@ -44,15 +46,37 @@ final class NewGroups
     {
     }
 
-    NewGroups(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
+    NewGroups(
+        final Loop loop,
+        final Cluster cluster,
+        final Function<Broker, BrokerGroups> brokers,
+        final GroupStart groupStart)
     {
         this.loop = loop;
         this.cluster = cluster;
         this.brokers = brokers;
+        this.groupStart = groupStart;
+    }
+
+    /** @param isPop a pop can only name the first message or the end, also if its client starts by time. */
+    CompletableFuture<Boolean> mayChooseStart(
+        final String group, final String broker, final QueueName queue, final boolean isPop)
+    {
+        return GroupStart.CLIENT == groupStart || !isPop && startsByTime(group) ?
+            isNew(group, broker, queue) : completedFuture(false);
+    }
+
+    /** A client can query an offset at one broker when only another has had its heartbeat. */
+    private boolean startsByTime(final String group)
+    {
+        final List<Member> members =
+            cluster.brokers().stream().flatMap((broker) -> brokers.apply(broker).members(group).stream()).toList();
+
+        return !members.isEmpty() && members.stream().allMatch(Member::startsByTime);
     }
 
     /** Completes with false if a broker does not answer, because that may have offsets of the group. */
-    CompletableFuture<Boolean> isNew(final String group, final String broker, final QueueName queue)
+    private CompletableFuture<Boolean> isNew(final String group, final String broker, final QueueName queue)
     {
         final Key key = new Key(group, queue.topic());
         final CompletableFuture<Void> search = new CompletableFuture<>();

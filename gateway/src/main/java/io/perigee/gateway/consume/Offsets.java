@@ -65,7 +65,7 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.startOffset(group, name), (start) -> answerQuery(request, start));
+                then(request, groups.startOffset(group, name, false), (start) -> answerQuery(request, start));
             }
             else
             {

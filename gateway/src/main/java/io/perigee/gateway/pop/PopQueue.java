@@ -204,7 +204,7 @@ final class PopQueue
 
     private CompletableFuture<Long> firstOffset(final boolean startsAtFirst)
     {
-        return topic.groups.session().range(name).thenCombine(topic.groups.startOffset(topic.group, name),
+        return topic.groups.session().range(name).thenCombine(topic.groups.startOffset(topic.group, name, true),
             (range, start) -> startsAtFirst || start >= 0 ? range.minOffset() : range.maxOffset());
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.gateway;
 
+import io.perigee.gateway.consume.GroupStart;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -20,9 +21,39 @@ class OldQueueTest
     private static final long HOUR_MS = Duration.ofHours(1).toMillis();
 
     @Test
+    void shouldStartANewGroupAtTheFirstMessageUnlessItHasChosen() throws Exception
+    {
+        try (GatewayFixture fixture = newFixture(GroupStart.FIRST); RawConsumer consumer = new RawConsumer(fixture))
+        {
+            final RawClient raw = consumer.raw;
+            final Command query = consumer.request(RequestCode.QUERY_CONSUMER_OFFSET);
+            consumer.produce("a");
+            assertEquals(0, raw.call(query).longValue("offset", -1));
+            consumer.join("CONSUME_PASSIVELY");
+            assertEquals(0, raw.call(query).longValue("offset", -1));
+
+            consumer.join("CONSUME_PASSIVELY", "CONSUME_FROM_TIMESTAMP");
+            assertEquals(ResultCode.QUERY_NOT_FOUND, raw.call(query).code());
+            assertEquals(1, RawConsumer.messages(popFromEnd(consumer, 0, 20_000)).size());
+        }
+    }
+
+    @Test
+    void shouldStartAPopAtTheEndIfClientsChoose() throws Exception
+    {
+        try (GatewayFixture fixture = newFixture(GroupStart.CLIENT); RawConsumer consumer = new RawConsumer(fixture))
+        {
+            consumer.produce("a");
+
+            assertEquals(ResultCode.POLLING_TIMEOUT, popFromEnd(consumer, 0, 500).code());
+            Await.until(() -> 1 == consumer.committed());
+        }
+    }
+
+    @Test
     void shouldReadAnAddedQueueFromItsFirstMessage() throws Exception
     {
-        try (GatewayFixture fixture = newFixture(); RawConsumer consumer = new RawConsumer(fixture))
+        try (GatewayFixture fixture = newFixture(GroupStart.CLIENT); RawConsumer consumer = new RawConsumer(fixture))
         {
             final RawClient raw = consumer.raw;
             consumer.produce("a");
@@ -38,9 +69,7 @@ class OldQueueTest
 
             final Command query = consumer.request(RequestCode.QUERY_CONSUMER_OFFSET).with("queueId", 1);
             assertEquals(0, raw.call(query).longValue("offset", -1));
-            assertEquals(1, RawConsumer.messages(raw.call(consumer.request(RequestCode.POP_MESSAGE).with("queueId", 2)
-                .with("initMode", 1).with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", 20_000)
-                .with("bornTime", System.currentTimeMillis() + HOUR_MS))).size());
+            assertEquals(1, RawConsumer.messages(popFromEnd(consumer, 2, 20_000)).size());
 
             fixture.restartGateway();
             try (RawClient next = fixture.rawBroker())
@@ -53,7 +82,7 @@ class OldQueueTest
     @Test
     void shouldStartOnlyRetriesAtTheFirstMessage() throws Exception
     {
-        try (GatewayFixture fixture = newFixture(); RawConsumer consumer = new RawConsumer(fixture))
+        try (GatewayFixture fixture = newFixture(GroupStart.CLIENT); RawConsumer consumer = new RawConsumer(fixture))
         {
             final RawClient raw = consumer.raw;
             final String retries = "%RETRY%" + consumer.group;
@@ -69,9 +98,16 @@ class OldQueueTest
         }
     }
 
-    private static GatewayFixture newFixture()
+    private static Command popFromEnd(final RawConsumer consumer, final int queueId, final int waitMs)
     {
-        return new GatewayFixture(
-            (server) -> {}, (gateway) -> gateway.client().epochClock(() -> System.currentTimeMillis() + HOUR_MS));
+        return consumer.raw.call(consumer.request(RequestCode.POP_MESSAGE).with("queueId", queueId)
+            .with("initMode", 1).with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", waitMs)
+            .with("bornTime", System.currentTimeMillis() + HOUR_MS));
+    }
+
+    private static GatewayFixture newFixture(final GroupStart start)
+    {
+        return new GatewayFixture((server) -> {}, (gateway) -> gateway.set(GatewayContext.GROUP_START, start)
+            .client().epochClock(() -> System.currentTimeMillis() + HOUR_MS));
     }
 }

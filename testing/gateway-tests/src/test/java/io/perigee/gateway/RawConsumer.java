@@ -63,8 +63,14 @@ final class RawConsumer implements AutoCloseable
 
     void join(final String consumeType)
     {
+        join(consumeType, "CONSUME_FROM_LAST_OFFSET");
+    }
+
+    void join(final String consumeType, final String start)
+    {
         assertEquals(ResultCode.SUCCESS, raw.call(Command.request(RequestCode.HEART_BEAT).json(Map.of("clientID", "raw",
             "consumerDataSet", List.of(Map.of("groupName", group, "consumeType", consumeType,
+            "consumeFromWhere", start,
             "subscriptionDataSet", List.of(Map.of("topic", topic, "subString", "a"))))))).code());
     }
 

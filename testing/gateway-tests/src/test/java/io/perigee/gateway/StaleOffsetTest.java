@@ -1,5 +1,6 @@
 package io.perigee.gateway;
 
+import io.perigee.gateway.consume.GroupStart;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -210,8 +211,8 @@ class StaleOffsetTest
     {
         final long hourMs = Duration.ofHours(1).toMillis();
         return new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data),
-            (gateway) -> gateway.noticeHandler(NOTICES::add).client()
-                .epochClock(() -> System.currentTimeMillis() + hourMs));
+            (gateway) -> gateway.set(GatewayContext.GROUP_START, GroupStart.CLIENT).noticeHandler(NOTICES::add)
+                .client().epochClock(() -> System.currentTimeMillis() + hourMs));
     }
 
     private static void sendTwo(final RawConsumer consumer)
