@@ -159,6 +159,9 @@ public enum ErrorCode
     /** A topic would have more write queues than read queues. */
     QUEUES_UNREADABLE(1054, "producers would send to queues that consumers do not read",
         "Give the topic at least as many read queues as write queues, or add --force."),
+    /** Other write queues, or another broker, would give the keys of last values other queues. */
+    KEYS_WOULD_MOVE(1055, "keys would move to other queues, and the old ones would keep outdated last values",
+        "Publish the values to a new topic. Or add --force, and then publish all values again."),
 
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",

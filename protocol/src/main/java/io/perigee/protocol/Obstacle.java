@@ -21,15 +21,14 @@ public enum Obstacle
     /** Only further clients are refused. */
     SESSIONS_FULL("sessions full", "further clients would exceed perigee.broker.max.sessions",
         ErrorCode.TOO_MANY_SESSIONS),
-    /** Admins and clients in shared memory continue. */
-    NO_USERS("no users", "the policy admits no user, as after a restore; run 'access apply'", ErrorCode.ACCESS_DENIED),
-
     /** Sends continue. */
     REPAIRING("repairing", "a damaged record waits for an intact copy; the broker's log names the fix",
         ErrorCode.CORRUPT),
     /** Sends continue. Never that of a mirror. */
     SHORT_LOG("short log", "the replica lacks old messages that its master or leader keeps; give it the same " +
-        "retention, and start it with an empty directory", ErrorCode.OK);
+        "retention, and start it with an empty directory", ErrorCode.OK),
+    /** Admins and clients in shared memory continue. */
+    NO_USERS("no users", "the policy admits no user, as after a restore; run 'access apply'", ErrorCode.ACCESS_DENIED);
 
     private final String label;
     private final String sentence;
