@@ -289,7 +289,7 @@ public final class PerigeeClient implements AutoCloseable
     {
         return new DefaultServiceInstance(
             new ServiceSetup(context, new ServiceNames(name), inputs, service, this::newSubscriber),
-            (broker) -> newPublisher("", broker, 0, false));
+            (broker) -> newPublisher("", broker, 0, false).checkingLastValues());
     }
 
     /**

@@ -4,19 +4,29 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.LastValueBroker;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Outputs;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Processor;
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.Service;
+import io.perigee.client.ServiceInstance;
 import io.perigee.client.Step;
+import io.perigee.client.Subscription;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.function.Executable;
 
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +124,45 @@ class KeysAtSeveralBrokersTest
         }
     }
 
+    @PerigeeSimulation(topics = { "orders:1", "prices:2:last-values" }, brokers = 2, replicas = 1)
+    void shouldRefuseOutputsThatNameAQueueAtAnotherBroker(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Processor processor =
+                client.addProcessor(new Subscription().topic(Shop.TOPIC).broker("b1").group("quoter"));
+            ServiceInstance service =
+                client.addService("quotes", new Subscription().topic(Shop.TOPIC).broker("b1"), new Quoting()))
+        {
+            final PublishedTopic prices = processor.addTopic(PRICES);
+            service.awaitReady(TIMEOUT);
+            // The key "a" has queue 1 of b0.
+            shop.producer.send(Shop.order("a"), new MessageQueue(Shop.TOPIC, "b1", 0));
+
+            assertStops(cluster, () -> processor.poll((order, step) -> step.send(prices, 0, quote(order)), 1));
+            assertStops(cluster, service::poll);
+            assertEquals(0, shop.producer.maxOffset(new MessageQueue(PRICES, "b1", 0)));
+        }
+    }
+
+    private static void assertStops(final SimulatedCluster cluster, final Runnable poll)
+    {
+        assertEquals(ErrorCode.KEY_AT_OTHER_BROKER, assertThrows(PerigeeException.class, () ->
+        {
+            for (long ms = 0; ms < TIMEOUT.toMillis(); ms++)
+            {
+                poll.run();
+                cluster.advance(Duration.ofMillis(1));
+            }
+        }).code());
+    }
+
+    private static OutgoingMessage quote(final RecordView order)
+    {
+        return new OutgoingMessage().keys(order.buffer(), order.bodyOffset(), order.bodyLength())
+            .body(order.buffer(), order.bodyOffset(), order.bodyLength());
+    }
+
     private static Message price(final String key)
     {
         return new Message(PRICES, "", key, new byte[1]);
@@ -144,5 +193,24 @@ class KeysAtSeveralBrokersTest
         });
         consumer.start();
         return refused;
+    }
+
+    private static final class Quoting implements Service
+    {
+        @Override
+        public void onMessage(final RecordView order, final Outputs out)
+        {
+            out.send(PRICES, 0, quote(order));
+        }
+
+        @Override
+        public void save(final OutputStream state)
+        {
+        }
+
+        @Override
+        public void load(final InputStream state)
+        {
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.perigee.client.internal.lowlatency.publish;
 import io.perigee.client.AckHandler;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.LastValueBroker;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
@@ -104,10 +103,17 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         return this;
     }
 
+    /** Keep each last value at the broker of its key. */
+    public DefaultPublisher checkingLastValues()
+    {
+        stepResolver.checkKeys(context);
+        return this;
+    }
+
     /** Let the close of the client wait for the sends, and keep each key at its broker. */
     public DefaultPublisher ofApplication()
     {
-        stepResolver.checksKeys(LastValueBroker.KEY == context.get(ClientContext.LAST_VALUE_BROKER));
+        checkingLastValues();
         stepResolver.keyBrokerCheck(this::checkKeyBroker);
         guard.sender(this);
         return this;

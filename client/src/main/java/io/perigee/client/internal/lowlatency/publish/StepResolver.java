@@ -1,5 +1,7 @@
 package io.perigee.client.internal.lowlatency.publish;
 
+import io.perigee.client.ClientContext;
+import io.perigee.client.LastValueBroker;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
@@ -47,10 +49,10 @@ final class StepResolver implements Step.Resolver
         return step.resolve(this, firstMessage, firstCondition);
     }
 
-    /** Refuse last values whose key belongs to another broker, whichever queue they name. */
-    void checksKeys(final boolean isChecking)
+    /** Refuse last values whose key belongs to another broker, whichever queue they name, unless a setting says no. */
+    void checkKeys(final ClientContext context)
     {
-        checksKeys = isChecking;
+        checksKeys = LastValueBroker.KEY == context.get(ClientContext.LAST_VALUE_BROKER);
     }
 
     void keyBrokerCheck(final IntSupplier check)

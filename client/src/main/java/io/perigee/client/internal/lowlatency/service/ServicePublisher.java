@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.service;
 
 import io.perigee.client.AckHandler;
+import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
@@ -167,7 +168,8 @@ final class ServicePublisher implements AckHandler, AutoCloseable
 
     ErrorCode fault()
     {
-        if (!publisher.isConnected())
+        // A last value waits for the route of its topic.
+        if (!publisher.isConnected() || ErrorCode.OK != publisher.fault())
         {
             return publisher.fault();
         }
@@ -302,6 +304,11 @@ final class ServicePublisher implements AckHandler, AutoCloseable
             throw setup.failure(ErrorCode.MESSAGE_TOO_LARGE, "has an output that does not fit a step of " +
                 maxLength() + " bytes, with " + publisher.maxAttributesLengthBytes() + " of keys and properties" +
                 input(), null);
+        }
+        if (ErrorCode.KEY_AT_OTHER_BROKER == code)
+        {
+            throw setup.failure(code, "sends a last value to broker " + publisher.broker().name() + ". To allow " +
+                "that, set " + ClientContext.LAST_VALUE_BROKER + " to named", null);
         }
         if (ErrorCode.QUEUE_NOT_FOUND == code || code.kind().stopsClient())
         {
