@@ -11,7 +11,7 @@ public interface Outputs
 {
     /**
      * The service's deterministic clock: the highest store timestamp among its input messages so far, in milliseconds
-     * since the epoch. It never goes back.
+     * since the epoch. It goes back only at the command of an operator, after the broker's clock was ahead.
      */
     long timeMs();
 

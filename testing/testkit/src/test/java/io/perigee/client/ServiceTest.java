@@ -14,6 +14,7 @@ import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ServiceNames;
+import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedLink;
 import io.perigee.testkit.ServiceReplay;
 import io.perigee.transport.Lane;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -49,6 +51,7 @@ class ServiceTest extends ClientFixture
     private static final int SLOW_MS = 12_000;
 
     private final PerigeeClient client = client();
+    private final SimulatedClock brokerClock = simulation.clock("broker");
     private final List<ServiceInstance> running = new ArrayList<>();
 
     ServiceTest()
@@ -125,6 +128,40 @@ class ServiceTest extends ClientFixture
         final long waitedMs = broker.stored("fills").get(2).record().storeTimestampMs() -
             broker.stored("orders").get(1).record().storeTimestampMs();
         assertTrue(waitedMs >= 3_000 && waitedMs < 3_100, waitedMs + " ms");
+    }
+
+    @Test
+    void shouldReportATimeThatIsAheadUntilAnOperatorResetsIt()
+    {
+        broker.restart((ctx) -> ctx.epochClock(brokerClock));
+        final ServiceInstance first = start(new CountingService());
+        visitTheFuture(DAYS.toMillis(72 * 365), "wake");
+        passMs(15_000, this::poll);
+        assertEquals(ErrorCode.SERVICE_TIME_AHEAD, first.fault());
+
+        broker.store(NAMES.ticks(), message(0, "reset-time"));
+        passMs(2_500, this::poll);
+        assertEquals(ErrorCode.OK, first.fault());
+        assertEquals(List.of(), fills());
+        passMs(1_000, this::poll);
+        assertEquals(List.of("1time"), fills());
+
+        first.close();
+        runAndApply(new CountingService(), "a");
+        assertEquals(List.of("1time", "2a"), fills());
+    }
+
+    @Test
+    void shouldEndTheFaultWhenTheClockHasCaughtUp()
+    {
+        broker.restart((ctx) -> ctx.epochClock(brokerClock));
+        final ServiceInstance instance = start(new CountingService());
+        visitTheFuture(20_000, "a");
+        apply("b");
+        assertEquals(ErrorCode.SERVICE_TIME_AHEAD, instance.fault());
+
+        passMs(25_000, this::poll);
+        assertEquals(ErrorCode.OK, instance.fault());
     }
 
     @Test
@@ -785,6 +822,15 @@ class ServiceTest extends ClientFixture
     private ServiceReplay replay(final Service build)
     {
         return ServiceReplay.of(other, NAMES.service(), inputs(), build);
+    }
+
+    private void visitTheFuture(final long stepMs, final String input)
+    {
+        brokerClock.stepEpochMs(stepMs);
+        passMs(100, this::poll);
+        apply(input);
+        brokerClock.stepEpochMs(-stepMs);
+        passMs(100, this::poll);
     }
 
     private void damageNextSend()

@@ -156,7 +156,8 @@ public final class DefaultServiceInstance implements ServiceInstance
         {
             return publisher.fault();
         }
-        return snapshots.isExpired() ? ErrorCode.SNAPSHOT_MISSING : presence.connection().refusal();
+        final ErrorCode kept = snapshots.isExpired() ? ErrorCode.SNAPSHOT_MISSING : presence.connection().refusal();
+        return ErrorCode.OK == kept && replica.state().isTimeAhead() ? ErrorCode.SERVICE_TIME_AHEAD : kept;
     }
 
     @Override
@@ -251,6 +252,11 @@ public final class DefaultServiceInstance implements ServiceInstance
         if (null != snapshots && snapshots.isExpired())
         {
             parts.add("retention has passed its newest snapshot, so keep this instance running");
+        }
+        if (replica.state().isTimeAhead())
+        {
+            parts.add("its time is " + MILLISECONDS.toSeconds(replica.state().leadMs()) + " s ahead, and its ticks " +
+                "are in " + setup.names().ticks());
         }
         return String.join("; ", parts);
     }

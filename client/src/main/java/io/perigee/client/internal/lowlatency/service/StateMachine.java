@@ -22,6 +22,10 @@ final class StateMachine implements Outputs
 {
     /** Of the buffered outputs of one input. */
     private static final int MAX_OUTPUTS_LENGTH = 16 * 1024 * 1024;
+    /** The body of a tick that sets the time back to its store time. Each timer keeps its remaining delay. */
+    private static final String RESET_TIME = "reset-time";
+    /** The clocks of two replicas may differ by less, which a failover shows as a step back. */
+    private static final long MAX_LEAD_MS = 10_000;
 
     private final Timers timers = new Timers();
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
@@ -29,6 +33,7 @@ final class StateMachine implements Outputs
     private OutputBuffer outputs = new OutputBuffer(0, 0);
     private long position;
     private long timeMs;
+    private long leadMs;
     private long firstAddress;
     private String inputTopic;
     private boolean isApplying;
@@ -95,7 +100,13 @@ final class StateMachine implements Outputs
 
         final long positionBefore = position;
         position = input.position();
+        if (null == topic && input.storeTimestampMs() < timeMs && isReset(input))
+        {
+            timers.advance(timeMs - input.storeTimestampMs());
+            timeMs = input.storeTimestampMs();
+        }
         timeMs = Math.max(timeMs, input.storeTimestampMs());
+        leadMs = timeMs - input.storeTimestampMs();
         firstAddress = outputs.tail();
         final int topicCount = outputs.topics().size();
         inputTopic = null;
@@ -137,6 +148,17 @@ final class StateMachine implements Outputs
     long position()
     {
         return position;
+    }
+
+    /** How far the time is ahead of the store time of the last input. */
+    long leadMs()
+    {
+        return leadMs;
+    }
+
+    boolean isTimeAhead()
+    {
+        return leadMs > MAX_LEAD_MS;
     }
 
     long nextTimerMs()
@@ -192,6 +214,12 @@ final class StateMachine implements Outputs
             throw setup.failure(
                 ErrorCode.SERVICE_FAILED, "cannot load the snapshot of position " + position + ": " + ex, ex);
         }
+    }
+
+    private static boolean isReset(final RecordView tick)
+    {
+        return RESET_TIME.length() == tick.bodyLength() &&
+            RESET_TIME.equals(tick.buffer().getStringWithoutLengthAscii(tick.bodyOffset(), tick.bodyLength()));
     }
 
     private void checkApplying()

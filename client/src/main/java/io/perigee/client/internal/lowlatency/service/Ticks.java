@@ -14,7 +14,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  */
 final class Ticks implements MessageHandler
 {
-    /** While a timer waits. It bounds the delay after a step of the broker's clock. */
+    /** While a timer waits, or the time is ahead. It bounds the delay after a step of the broker's clock. */
     private static final long MAX_INTERVAL_MS = 10_000;
     private static final long RETRY_NS = MILLISECONDS.toNanos(250);
 
@@ -45,7 +45,7 @@ final class Ticks implements MessageHandler
 
     int poll(final long nowNs, final boolean isActive)
     {
-        if (Timers.NONE == state.nextTimerMs())
+        if (Timers.NONE == state.nextTimerMs() && !state.isTimeAhead())
         {
             return 0;
         }

@@ -57,6 +57,17 @@ final class Timers
         return count < countBefore;
     }
 
+    /** Make each timer earlier by the same time. */
+    void advance(final long deltaMs)
+    {
+        known.clear();
+        for (int i = 0; i < count; i++)
+        {
+            heap[i] -= deltaMs;
+            known.add(heap[i]);
+        }
+    }
+
     void save(final DataOutput out) throws IOException
     {
         out.writeInt(count);
