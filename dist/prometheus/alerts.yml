@@ -43,7 +43,8 @@ groups:
             and perigee_reader_waiting and perigee_reader_skipped_messages_total
             and perigee_transactions_age_seconds and perigee_transactions_given_up_total))
           or (perigee_nameserver_brokers unless perigee_nameserver_away_brokers)
-          or (perigee_group_lag_messages unless perigee_group_lag_seconds)
+          or (perigee_group_lag_messages unless perigee_group_lag_seconds
+            unless on (instance, group, topic) perigee_reader_waiting{cause="damage"})
           or (perigee_group_lag_messages unless on (instance, group) perigee_group_expired_messages)
           or (perigee_group_waiting_retries unless (perigee_group_dead_letters and perigee_group_expired_dead_letters))
           or ((perigee_service_instances or perigee_service_snapshot_expired) unless (perigee_service_instances
