@@ -58,7 +58,7 @@ class OpenRepairTest extends WaitingFixture
 
         set.pass(SECOND_NS);
         writer.close();
-        expect("plain", "later");
+        expectAfterLost("plain", "later");
     }
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ class OpenRepairTest extends WaitingFixture
         other.isHeld = false;
 
         awaitNotice(other, "with an empty directory");
-        expect("plain");
+        expectAfterLost("plain");
         replaceDisk();
         set.awaitEqualLogs();
     }

@@ -64,8 +64,8 @@ class PromotedRepairTest extends WaitingFixture
         fill(3);
         damage(other, position);
 
-        expect("next");
-        assertTrue(errors.toString().contains("position " + position), errors::toString);
+        expectAfterLost("next");
+        set.await(() -> errors.toString().contains("position " + position), "the damage is not reported");
     }
 
     @Test

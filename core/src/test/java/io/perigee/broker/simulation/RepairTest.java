@@ -132,7 +132,7 @@ class RepairTest extends WaitingFixture
         }
 
         set.pass(3 * SECOND_NS);
-        expect("plain", "delayed");
+        expectAfterLost("plain", "delayed");
         assertTrue(errors.toString().contains("may be lost: the record at position " + delayed), errors::toString);
     }
 
@@ -157,6 +157,6 @@ class RepairTest extends WaitingFixture
         }
 
         set.pass(3 * SECOND_NS);
-        expect("next", "last");
+        expectAfterLost("next", "last");
     }
 }

@@ -155,6 +155,12 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
         expect(new Subscription().topic(TOPIC).queue(0).fromEarliest(), expected).close();
     }
 
+    /** The reader skips the messages that no replica has, at which it would wait. */
+    void expectAfterLost(final String... expected)
+    {
+        expect(new Subscription().topic(TOPIC).queue(0).fromEarliest().skipGaps(true), expected).close();
+    }
+
     boolean poll(final Subscriber subscriber)
     {
         return subscriber.poll((record) ->
