@@ -17,6 +17,8 @@ final class ClientOffsets
     long queueQueryNs;
 
     private boolean hasQueried;
+    private boolean isPulling;
+    private long firstPullNs;
     private long queriedOffset;
     private long startOffset = NONE;
     private long nextOffset = NONE;
@@ -29,8 +31,10 @@ final class ClientOffsets
         queriedOffset = offset;
     }
 
-    void onPull(final long offset)
+    void onPull(final long offset, final long nowNs)
     {
+        firstPullNs = isPulling ? firstPullNs : nowNs;
+        isPulling = true;
         if (hasQueried && NONE == startOffset && (NONE == queriedOffset || offset == queriedOffset))
         {
             startOffset = offset;
@@ -53,6 +57,12 @@ final class ClientOffsets
     boolean hasStartedHere()
     {
         return NONE != startOffset || hasQueried && NONE == queriedOffset;
+    }
+
+    /** Whether it has come with an offset from elsewhere, and may not have renewed the lock that it got there yet. */
+    boolean mayHaveFormerLock(final long nowNs)
+    {
+        return !hasStartedHere() && nowNs - firstPullNs < FormerLocks.TRUST_NS;
     }
 
     /** Its first pull after that query; negative for none. */

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class FormerLocks
 {
     /** The client's 30 s, and the time that a former gateway takes to find that it stands by. */
-    private static final long TRUST_NS = TimeUnit.SECONDS.toNanos(32);
+    static final long TRUST_NS = TimeUnit.SECONDS.toNanos(32);
     private static final long CHECK_INTERVAL_MS = 250;
     /** Further groups and holders wait for the end of that time. */
     private static final int MAX_ENTRIES = 32 * 1024;

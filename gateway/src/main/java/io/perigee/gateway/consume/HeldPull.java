@@ -126,7 +126,7 @@ final class HeldPull
         }
 
         client = groups.staleOffsets().of(key.connection(), key.group(), key.queue());
-        client.onPull(offset);
+        client.onPull(offset, pulls.loop.nowNs());
         if (has(COMMITS) || groups.isClustering(key.group()))
         {
             groupQueue = groups.resume(request, key.group(), key.queue(), offset, true);
@@ -236,7 +236,7 @@ final class HeldPull
     {
         final boolean isStart = 0 == offset && (!hasGroup || !groupQueue.hasOffset()) && !client.hasPulled();
         final boolean needsAll = has(LITE) || pulls.locks.isLocked(request.broker(), key.group(), key.queue());
-        if (!isStart && hasGroup && needsAll && !reader.skipsGaps())
+        if (!isStart && hasGroup && (needsAll || client.mayHaveFormerLock(pulls.loop.nowNs())) && !reader.skipsGaps())
         {
             awaitOperator();
             return;

@@ -126,9 +126,13 @@ final class QueueLocks
         request.reply(Command.success());
     }
 
+    /** A lock cannot be renewed while its broker is absent, so it lasts until its owner has had the time for that. */
     private void expire()
     {
         final long nowNs = loop.nowNs();
+        final long renewedNs = nowNs + FormerLocks.TRUST_NS;
+        locks.replaceAll((key, lock) ->
+            key.broker.isAbsent() && lock.endNs - renewedNs < 0 ? new Lock(lock.owner, lock.share, renewedNs) : lock);
         locks.keySet().stream().filter((key) -> nowNs - locks.get(key).endNs >= 0).toList().forEach(this::remove);
     }
 

@@ -20,6 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import static io.perigee.gateway.RawConsumer.messages;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -69,20 +72,11 @@ class DamagedMessageTest
     void shouldLetOnlyAnOrderlyConsumerWaitAtRemovedMessages(@TempDir final Path data) throws Exception
     {
         final List<String> notices = new CopyOnWriteArrayList<>();
-        try (GatewayFixture fixture = new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data)
-            .set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10)
-            .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20).set(JournalContext.RETENTION_LENGTH, 4L << 20),
-            (gateway) -> gateway.noticeHandler(notices::add));
+        try (GatewayFixture fixture = keepLittle(data, (gateway) -> gateway.noticeHandler(notices::add));
             RawConsumer consumer = new RawConsumer(fixture))
         {
-            consumer.join("CONSUME_PASSIVELY");
-            consumer.produce("a", "a");
-            assertEquals(ResultCode.SUCCESS, consumer.commit(1));
-            Await.until(() ->
-            {
-                consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
-                return fixture.admin((admin) -> admin.queueOffsets(consumer.topic, 0)).minOffset() > 1;
-            });
+            missMessages(fixture, consumer);
+            consumer.raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET));
             final Map<String, Object> lock = Map.of("consumerGroup", consumer.group, "clientId", "raw",
                 "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0)));
 
@@ -94,5 +88,52 @@ class DamagedMessageTest
             assertEquals(ResultCode.PULL_OFFSET_MOVED, consumer.raw.call(consumer.pull(1)).code());
             assertEquals(1, notices.stream().filter((notice) -> notice.contains("skips the offsets 1 to")).count());
         }
+    }
+
+    @Test
+    void shouldWaitAtRemovedMessagesWhileAConsumerMayHaveAFormerLock(@TempDir final Path data) throws Exception
+    {
+        final AtomicLong aheadNs = new AtomicLong();
+        try (GatewayFixture fixture =
+            keepLittle(data, (gateway) -> gateway.client().nanoClock(() -> System.nanoTime() + aheadNs.get()));
+            RawConsumer consumer = new RawConsumer(fixture))
+        {
+            missMessages(fixture, consumer);
+            fixture.restartGateway();
+            consumer.raw.close();
+            consumer.raw = fixture.rawBroker();
+            consumer.join("CONSUME_PASSIVELY");
+
+            final Command refused = consumer.raw.call(consumer.pull(1));
+            assertTrue(refused.remark().contains("PG-2121"), refused.remark());
+
+            // A consumer that takes no lock is not orderly.
+            Await.until(() ->
+            {
+                aheadNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(500));
+                return ResultCode.PULL_OFFSET_MOVED == consumer.raw.call(consumer.pull(1)).code();
+            });
+        }
+    }
+
+    private static GatewayFixture keepLittle(final Path data, final Consumer<GatewayContext> gatewaySetup)
+    {
+        return new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data)
+            .set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10)
+            .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20).set(JournalContext.RETENTION_LENGTH, 4L << 20),
+            gatewaySetup);
+    }
+
+    /** The group commits the first message, and retention removes the second. */
+    private static void missMessages(final GatewayFixture fixture, final RawConsumer consumer) throws Exception
+    {
+        consumer.join("CONSUME_PASSIVELY");
+        consumer.produce("a", "a");
+        assertEquals(ResultCode.SUCCESS, consumer.commit(1));
+        Await.until(() ->
+        {
+            consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
+            return fixture.admin((admin) -> admin.queueOffsets(consumer.topic, 0)).minOffset() > 1;
+        });
     }
 }
