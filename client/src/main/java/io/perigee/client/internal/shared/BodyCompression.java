@@ -121,7 +121,7 @@ public final class BodyCompression
     }
 
     /** Whether a mark names an algorithm whose library cannot be loaded. */
-    static boolean lacksLibrary(final String mark)
+    public static boolean lacksLibrary(final String mark)
     {
         for (final CompressionType type : CompressionType.values())
         {

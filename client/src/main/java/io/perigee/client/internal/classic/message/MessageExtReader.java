@@ -1,6 +1,7 @@
 package io.perigee.client.internal.classic.message;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.shared.BodyCompression;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientExt;
@@ -8,6 +9,7 @@ import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.platform.address.HostNames;
+import io.perigee.protocol.ErrorCode;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +41,7 @@ public final class MessageExtReader
     public MessageClientExt read(final RecordView view, final String topic, final BrokerInfo broker)
     {
         final MessageClientExt message = readAsStored(view, topic, broker);
-        restoreBody(message);
+        setBody(message, restore(message, false));
 
         return message;
     }
@@ -73,10 +75,18 @@ public final class MessageExtReader
         return message;
     }
 
-    /** Decompress the body of a message, and set its CRC. The message is unchanged if this throws. */
+    /**
+     * Decompress the body of a message, and set its CRC. The message is unchanged if this throws.
+     *
+     * @throws PerigeeException if the library of its algorithm is missing.
+     */
     public void restoreBody(final MessageClientExt message)
     {
-        final byte[] body = restore(message, message.getBody());
+        setBody(message, restore(message, true));
+    }
+
+    private void setBody(final MessageClientExt message, final byte[] body)
+    {
         crc.reset();
         crc.update(body);
         message.setBodyCRC((int)crc.getValue() & Integer.MAX_VALUE);
@@ -95,8 +105,9 @@ public final class MessageExtReader
     }
 
     /** Remove the mark of a compressed body. A body that cannot be restored stays as it is, and so does its mark. */
-    private byte[] restore(final MessageClientExt message, final byte[] storedBody)
+    private byte[] restore(final MessageClientExt message, final boolean mayWait)
     {
+        final byte[] storedBody = message.getBody();
         final String mark = CommonProperty.COMPRESSED.of(message);
         if (null == mark)
         {
@@ -107,6 +118,10 @@ public final class MessageExtReader
         {
             MessageAccessor.clearProperty(message, MessageConst.PROPERTY_COMPRESSED);
             return body;
+        }
+        if (mayWait && BodyCompression.lacksLibrary(mark))
+        {
+            throw new PerigeeException(ErrorCode.MESSAGE_UNDECODABLE, BodyCompression.explainFailure(mark));
         }
         if (!isCompressionFaultLogged)
         {

@@ -2,10 +2,19 @@ package io.perigee.client.internal.classic.message;
 
 import io.perigee.client.internal.shared.BodyCompression;
 import io.perigee.common.compression.CompressionType;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageAccessor;
+import io.perigee.common.message.MessageClientExt;
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.RecordView;
+import io.perigee.platform.address.HostNames;
+import io.perigee.protocol.ErrorCode;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.xxhash.XXHashFactory;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +58,28 @@ class MissingLibraryTest
         })
         {
             assertTrue(explain(loader, "LZ4:100").contains("lz4-java"));
+        }
+    }
+
+    @Test
+    void shouldNotHandAConsumerABodyWhoseLibraryIsMissing() throws Exception
+    {
+        final URL[] jars = Stream.of(BodyCompression.class, ErrorCode.class, RecordView.class, HostNames.class,
+            DirectBuffer.class).map((type) -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader()))
+        {
+            final Object reader = loader.loadClass(MessageExtReader.class.getName()).getConstructor().newInstance();
+            final Class<?> type = loader.loadClass(MessageClientExt.class.getName());
+            final Object message = type.getConstructor().newInstance();
+            type.getMethod("setBody", byte[].class).invoke(message, new byte[1]);
+            loader.loadClass(MessageAccessor.class.getName())
+                .getMethod("putProperty", loader.loadClass(Message.class.getName()), String.class, String.class)
+                .invoke(null, message, MessageConst.PROPERTY_COMPRESSED, "LZ4:100");
+
+            final String failure = assertThrows(InvocationTargetException.class,
+                () -> reader.getClass().getMethod("restoreBody", type).invoke(reader, message)).getCause().toString();
+            assertTrue(failure.contains("lz4-java"), failure);
         }
     }
 
