@@ -2,11 +2,15 @@ package io.perigee.client;
 
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.WaitingQueue;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import io.perigee.testkit.PerigeeSimulation;
 import org.junit.jupiter.api.Test;
@@ -60,6 +64,70 @@ class ConsumerGapsTest extends ConsumerFixture
         awaitCall("later");
 
         assertTrue(logged.stream().anyMatch((line) -> line.contains("offset 2 instead of 1")), logged::toString);
+    }
+
+    @Test
+    void shouldWaitAtRemovedMessagesOfAQueueThatWasAddedWhileItsGroupWasStopped() throws Exception
+    {
+        missMessagesOfAddedQueue();
+        member("a", calls::add).start();
+        awaitCall("other");
+        cluster.advance(Duration.ofSeconds(3));
+
+        assertEquals(List.of("first", "other"), calls);
+        admin((admin) -> assertEquals(
+            List.of(new WaitingQueue("g", "orders", 2, 0, ErrorCode.WAITS_AT_GAP)), admin.listWaitingQueues()));
+        admin((admin) -> assertEquals(0, admin.committedOffset("g", "orders", 2)));
+
+        admin((admin) -> admin.resetOffsets("g", "orders", Admin.EARLIEST));
+        awaitCall("later");
+    }
+
+    @Test
+    void shouldReportThatAConcurrentListenerSkipsInAnAddedQueue() throws Exception
+    {
+        missMessagesOfAddedQueue();
+        concurrent().start();
+        awaitCall("later");
+
+        assertTrue(logged.stream().anyMatch((line) -> line.contains("offset 1 instead of 0")), logged::toString);
+    }
+
+    @Test
+    void shouldLetANewGroupStartAfterRemovedMessages() throws Exception
+    {
+        missMessagesOfAddedQueue();
+        final DefaultMQPushConsumer consumer = member("a", calls::add);
+        consumer.setConsumerGroup("new");
+        consumer.start();
+
+        awaitCall("later");
+        admin((admin) -> assertEquals(List.of(), admin.listWaitingQueues()));
+    }
+
+    @Test
+    void shouldLetAReaderOfLastValuesWaitIfItIgnoresTheStartOfASnapshot() throws Exception
+    {
+        final byte[] value = new byte[60_000];
+        cluster.random().nextBytes(value);
+        admin((admin) -> admin.keepLastValues("orders", 4, 65_536));
+        final DefaultMQPushConsumer consumer = member("a", (body) -> {});
+        consumer.subscribe("orders", MessageSelector.byTag("*").fromLastValues());
+        consumer.setSnapshotListener((queue) -> calls.add("snapshot " + queue.getQueueId()));
+        consumer.setPullThresholdForQueue(1);
+        consumer.start();
+        awaitCall("snapshot 0");
+        consumer.suspend();
+        for (int i = 0; producer.minOffset(FIRST) < 50; i++)
+        {
+            assertTrue(i < 200, "retention removes nothing");
+            producer.send(new Message("orders", "", "key", value), FIRST);
+            cluster.advance(Duration.ofSeconds(1));
+        }
+        consumer.resume();
+
+        cluster.await(LIMIT, () -> logged.stream().anyMatch((line) -> line.endsWith("groups skip g --topic orders")));
+        assertEquals(1, calls.stream().filter("snapshot 0"::equals).count());
     }
 
     @Test
@@ -117,23 +185,41 @@ class ConsumerGapsTest extends ConsumerFixture
     /** The group reads the first message of the first queue, and retention removes the second. */
     private void missMessages() throws Exception
     {
+        readFirst();
+        miss(FIRST);
+    }
+
+    private void missMessagesOfAddedQueue() throws Exception
+    {
+        readFirst();
+        admin((admin) -> admin.alterTopic("orders", 3, 3, 6));
+        cluster.advance(Duration.ofSeconds(35));
+        miss(new MessageQueue("orders", "b0", 2));
+    }
+
+    private void readFirst() throws Exception
+    {
         final DefaultMQPushConsumer consumer = member("first", calls::add);
         consumer.start();
         send(FIRST, "first");
         awaitCall("first");
         consumer.shutdown();
-        send(FIRST, "missed");
+    }
+
+    private void miss(final MessageQueue queue) throws Exception
+    {
+        send(queue, "missed");
 
         final byte[] filler = new byte[300_000];
         cluster.random().nextBytes(filler);
         producer.createTopic("", "filler", 1, null);
-        for (int i = 0; producer.minOffset(FIRST) < 2; i++)
+        for (int i = 0; producer.minOffset(queue) < producer.maxOffset(queue); i++)
         {
             assertTrue(i < 50, "retention removes nothing");
             producer.send(new Message("filler", filler));
             cluster.advance(Duration.ofSeconds(3));
         }
-        send(FIRST, "later");
+        send(queue, "later");
         send(SECOND, "other");
     }
 }

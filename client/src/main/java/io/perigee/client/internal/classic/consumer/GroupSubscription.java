@@ -6,8 +6,10 @@ import io.perigee.client.GapPolicy;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
+import io.perigee.client.consumer.SnapshotListener;
 import io.perigee.client.internal.classic.consumer.dispatch.ConcurrentDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.OrderlyLeases;
 import io.perigee.client.internal.shared.TopicRoutes;
@@ -69,7 +71,8 @@ final class GroupSubscription
         this.group = settings.getConsumerGroup();
         this.readsRetries = settings.readsRetries();
         this.skippedGaps = new HashSet<>(skippedGaps(settings, dispatcher, context));
-        if (null != settings.snapshotListener())
+        if (null != settings.snapshotListener() &&
+            !FaultReporter.ignores(SnapshotListener.class, settings.snapshotListener(), "onSnapshotStart"))
         {
             skippedGaps.add(Gap.LAST_VALUES);
         }
