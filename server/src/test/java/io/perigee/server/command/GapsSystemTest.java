@@ -1,6 +1,11 @@
 package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.ClientContext;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.process.Await;
 import io.perigee.server.PerigeeServer;
@@ -22,10 +27,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** No command succeeds after it has left a message out. */
@@ -78,6 +87,31 @@ class GapsSystemTest
         run("groups skip risk --topic orders").expect(ExitCode.OK);
         assertTrue(run("groups skip risk --topic orders").expect(ExitCode.OK).out().contains("at no gap"));
         assertEquals(List.of("fourth"), run(READ + " --group risk").expect(ExitCode.OK).lines());
+    }
+
+    @Test
+    void shouldEndTheWaitOfAMemberThatHasSoughtBack() throws Exception
+    {
+        run(READ + " --group risk").expect(ExitCode.OK);
+        damage("second");
+        launch();
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Subscriber member = client.addSubscriber(new Subscription().topic("orders").group("risk")))
+        {
+            final List<Long> offsets = new ArrayList<>();
+            final MessageHandler handler = (message) -> offsets.add(message.queueOffset());
+            member.awaitConnected(Duration.ofSeconds(30));
+            Await.until(() -> member.poll(handler, 10) >= 0 && 4 == member.nextOffset(member.topicId("orders"), 0));
+            member.seek(member.topicId("orders"), 0, 1);
+            Await.until(() -> member.poll(handler, 10) >= 0 && run("groups describe risk").out().contains("PG-2120"));
+
+            final CompletableFuture<Commands.Result> skip =
+                CompletableFuture.supplyAsync(() -> run("groups skip risk --topic orders"));
+            Await.until(() -> member.poll(handler, 10) >= 0 && skip.isDone());
+            assertFalse(skip.join().expect(ExitCode.OK).out().contains("at no gap"));
+            Await.until(() -> member.poll(handler, 10) >= 0 && offsets.size() > 1);
+            assertEquals(List.of(2L, 3L), offsets);
+        }
     }
 
     @Test

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
  * Ends the waits of a group in a topic. In each queue it moves the group past the removed and damaged messages at its
- * committed offset, and never past a message that can be read. The group need not run.
+ * committed offset, and never past a message that can be read. The group need not run. If a member waits before that
+ * offset because it has sought back, the group returns to the first message after the member's gap.
  *
  * @param group    name.
  * @param topic    name.
@@ -25,6 +28,10 @@ import java.util.stream.Collectors;
  */
 public record GapSkip(String group, String topic, boolean isForced)
 {
+    /** A broker lists a wait for 5 s after its last report. */
+    private static final int STALE_CHECKS = 26;
+    private static final long CHECK_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     /** Move the group, and print the queues in which it has moved. */
     public String apply(final BrokerAdmins brokers, final boolean isJson)
     {
@@ -49,9 +56,7 @@ public record GapSkip(String group, String topic, boolean isForced)
     {
         // Fails for an unknown group.
         admin.describeGroup(group);
-        final Map<Integer, WaitingQueue> waits = admin.listWaitingQueues().stream()
-            .filter((wait) -> group.equals(wait.group()) && topic.equals(wait.topic()))
-            .collect(Collectors.toMap(WaitingQueue::queueId, (wait) -> wait, (first, second) -> second));
+        final Map<Integer, WaitingQueue> waits = lastingWaits(admin);
         final int topicId = admin.describeTopic(topic).topicId();
         final List<Move> moves = new ArrayList<>();
         for (int queueId = admin.describeTopic(topic).readQueueCount() - 1; queueId >= 0; queueId--)
@@ -76,11 +81,34 @@ public record GapSkip(String group, String topic, boolean isForced)
         return moves;
     }
 
+    /** A wait before the committed offset may have ended, and then must not move the group back. */
+    private Map<Integer, WaitingQueue> lastingWaits(final Admin admin)
+    {
+        final List<WaitingQueue> waits = new ArrayList<>(admin.listWaitingQueues());
+        waits.removeIf((wait) -> !group.equals(wait.group()) || !topic.equals(wait.topic()));
+        for (int i = 0; i < STALE_CHECKS && waits.stream().anyMatch((wait) -> isBehind(admin, wait)); i++)
+        {
+            LockSupport.parkNanos(CHECK_PAUSE_NS);
+            waits.retainAll(admin.listWaitingQueues());
+        }
+        return waits.stream()
+            .collect(Collectors.toMap(WaitingQueue::queueId, (wait) -> wait, (first, second) -> second));
+    }
+
+    private boolean isBehind(final Admin admin, final WaitingQueue wait)
+    {
+        return null != wait && ErrorCode.WAITS_AFTER_LOSS != wait.reason() &&
+            wait.queueOffset() < admin.committedOffset(group, topic, wait.queueId());
+    }
+
     /** @param wait null unless a member has reported one. */
     private Move plan(final Admin admin, final int topicId, final QueueOffsets queue, final WaitingQueue wait)
     {
         final long committed = admin.committedOffset(group, topic, queue.queueId());
-        final long from = committed >= 0 ? committed : queue.minOffset();
+        final long current = committed >= 0 ? committed : queue.minOffset();
+        final boolean isBehind = isBehind(admin, wait) &&
+            firstReadable(admin, topicId, queue, wait.queueOffset()) > wait.queueOffset();
+        final long from = isBehind ? wait.queueOffset() : current;
         final long to = firstReadable(admin, topicId, queue, from);
         // Even a reset to the same offset ends the wait after a loss.
         final boolean endsLoss = null != wait && ErrorCode.WAITS_AFTER_LOSS == wait.reason();
