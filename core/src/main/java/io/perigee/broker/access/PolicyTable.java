@@ -51,7 +51,8 @@ public final class PolicyTable implements ReplicatedTable
         access = ctx.access();
         access.policy(committed);
         final boolean isOpenByDefault = ctx.get(BrokerContext.IS_OPEN_BY_DEFAULT);
-        final boolean needsPolicy = isOpenByDefault || SecurityMode.OFF != ctx.securityMode();
+        final boolean needsPolicy =
+            isOpenByDefault || SecurityMode.OFF != ctx.securityMode() || PolicyWithdrawal.isTakenBack(log);
         try (LogReader reader = log.newReader())
         {
             final RecordView record = new RecordView();

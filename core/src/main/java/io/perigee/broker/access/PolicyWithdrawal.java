@@ -9,7 +9,6 @@ import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.access.Policy;
-import io.perigee.protocol.access.SecurityMode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
@@ -18,7 +17,8 @@ import java.util.Map;
 /**
  * Withdraws the rights of all users when a log has been taken back, by a restore or an accepted loss: the lost part may
  * have revoked some of them. The first term after that starts with a policy without users, which replicas and gateways
- * follow like any other, and which the next 'access apply' replaces. Part of the sequencer.
+ * follow like any other, and which the next 'access apply' replaces. A broker without access control does
+ * that too, because no later start can tell that the log was taken back. Part of the sequencer.
  */
 public final class PolicyWithdrawal implements Feature
 {
@@ -34,8 +34,7 @@ public final class PolicyWithdrawal implements Feature
         this.ctx = ctx;
         this.writer = writer;
         final StoredPolicy stored = ctx.access().policy();
-        doubtful = SecurityMode.OFF != ctx.securityMode() && stored.policy().hasUsers() && isTakenBack(log) ?
-            stored : null;
+        doubtful = stored.policy().hasUsers() && isTakenBack(log) ? stored : null;
     }
 
     @Override
@@ -64,7 +63,7 @@ public final class PolicyWithdrawal implements Feature
     }
 
     /** Whether the log ends where it has branched off, other than by a promotion. That survives a failed start. */
-    private static boolean isTakenBack(final CommitLog log)
+    static boolean isTakenBack(final CommitLog log)
     {
         final LogIdentity identity = log.identity();
         final List<Long> ancestors = identity.ancestorIds();

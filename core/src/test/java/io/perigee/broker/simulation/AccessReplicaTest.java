@@ -71,8 +71,9 @@ class AccessReplicaTest
             assertRevocationReaches(set, slave);
         }
 
-        @Test
-        void shouldAdmitNoUserAfterARestoreUntilThePolicyIsApplied()
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void shouldAdmitNoUserAfterARestoreUntilThePolicyIsApplied(final boolean isFirstStartOpen)
         {
             secure(set);
             apply(set, OPEN);
@@ -82,6 +83,13 @@ class AccessReplicaTest
             apply(set, WITHOUT_ANN);
             master.die(false, 0);
             master.storage = source.copyDirectory(backup, SimulatedServer.DIRECTORY);
+            if (isFirstStartOpen)
+            {
+                set.settings = set.settings.andThen((ctx) -> ctx.securityMode(SecurityMode.OFF));
+                set.await(master::isReady, "the master does not start");
+                master.die(false, 0);
+                secure(set);
+            }
 
             for (int start = 0; start < 2; start++)
             {
