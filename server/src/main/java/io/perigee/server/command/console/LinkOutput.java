@@ -9,7 +9,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Decides whether the standard output may get a link with the token.
+ * Decides whether the standard output may get a link with the token. A pipe gets it, because scripts read it there.
  */
 final class LinkOutput
 {
