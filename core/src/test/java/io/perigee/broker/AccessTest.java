@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
+import io.perigee.broker.state.StoredPolicy;
 import io.perigee.protocol.AccessQueryEncoder;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
@@ -15,6 +16,7 @@ import io.perigee.protocol.WatchEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.ReplyTags;
 import io.perigee.protocol.access.SecurityMode;
@@ -25,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -44,6 +49,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class AccessTest extends AccessFixture
 {
+    /** Two users whose names have the same range of reply tags. */
+    private static final String FIRST_OF_RANGE = "user384";
+    private static final String SECOND_OF_RANGE = "user8462";
+
     @Test
     void shouldAdmitOnlyAdminsPeersAndSharedMemoryWithoutPolicy()
     {
@@ -309,6 +318,30 @@ class AccessTest extends AccessFixture
         assertEquals(1, reader.field("recordCount"));
     }
 
+    @Test
+    void shouldRefusePolicyWhoseRequestersShareARange()
+    {
+        expect(POLICY_INVALID, ADMIN, (admin) -> admin.sendPolicy(ofOneRange("read:%REPLY%").encode()));
+        apply(ofOneRange("read:orders"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read:%REPLY%", "read:%REPLY% manage:%REPLY%", "read:orders"})
+    void shouldGiveNoRepliesOfASharedRangeUnderAStoredPolicy(final String rulesOfSecond)
+    {
+        final AtomicReference<BrokerContext> context = new AtomicReference<>();
+        settings = context::set;
+        restart(true);
+        expect(OK, ADMIN, (admin) -> admin.createTopic("%REPLY%", 1));
+        final int tag = ReplyTags.range(FIRST_OF_RANGE);
+        expect(OK, ADMIN, (admin) -> admin.send(3, 0, new byte[8], tag));
+        fixture.pass(SECOND_NS);
+        context.get().access().policy(StoredPolicy.of(1, 0, ofOneRange(rulesOfSecond).encode()));
+
+        assertEquals(rulesOfSecond.contains("%REPLY%") ? ACCESS_DENIED : OK, pullReplies(FIRST_OF_RANGE, tag));
+        assertEquals(rulesOfSecond.contains("manage") ? OK : ACCESS_DENIED, pullReplies(SECOND_OF_RANGE, tag));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRecallOldMessageOnlyOfTheNamedTopic(final boolean isOwn)
@@ -380,5 +413,21 @@ class AccessTest extends AccessFixture
         watch.patternsCount(1).next().pattern(">");
         client.send(watch);
         return client;
+    }
+
+    private static Policy ofOneRange(final String rulesOfSecond)
+    {
+        return new Policy(Map.of(FIRST_OF_RANGE, TestIdentities.rules("read:%REPLY%"),
+            SECOND_OF_RANGE, TestIdentities.rules(rulesOfSecond)), Quotas.NONE, Set.of());
+    }
+
+    private ErrorCode pullReplies(final String user, final int tag)
+    {
+        final AccessClient reader = connect(TestIdentities.of(Principal.Kind.USER, user, "c1"), Lane.DELIVERY);
+        assertEquals(OK, reader.connectStatus);
+        final PullEncoder pull = reader.begin(new PullEncoder()).pullId(1).topicId(3).creditLimitBytes(9000);
+        pull.longPollMs(1000).tagHashesCount(1).next().tagHash(tag);
+        reader.send(pull);
+        return reader.status();
     }
 }

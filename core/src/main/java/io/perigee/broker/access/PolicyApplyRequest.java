@@ -14,6 +14,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PolicyApplyDecoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.ReplyTags;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -136,6 +137,7 @@ public final class PolicyApplyRequest extends AccessQueryRequest
             "it revokes the credentials that apply it; apply it with those of another admin");
         require(!isRevoked(whole, ctx.identity().get()),
             "it revokes the credentials of this broker; replace the broker's file first");
+        ReplyTags.checkRanges(whole.policy());
         return whole;
     }
 

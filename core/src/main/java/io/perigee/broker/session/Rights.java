@@ -17,6 +17,7 @@ public final class Rights
         new UserRules(List.of(), List.of(), List.of(), List.of(), false, Quotas.NONE);
 
     final StoredPolicy source;
+    private final String user;
     private final UserRules rules;
     private final Quotas quotas;
     /** By topic id, which is never given to another name. */
@@ -26,6 +27,7 @@ public final class Rights
     Rights(final StoredPolicy source, final String user, final Quotas brokerDefaults)
     {
         this.source = source;
+        this.user = user;
         rules = Objects.requireNonNullElse(source.policy().rules(user), NO_RULES);
         quotas = rules.quotas().or(source.policy().defaults()).or(brokerDefaults);
     }
@@ -57,6 +59,12 @@ public final class Rights
     public boolean mayReadAll(final String topic)
     {
         return allows(Right.READ, topic) && (!SystemTopics.REPLY.equals(topic) || allows(Right.MANAGE, topic));
+    }
+
+    /** Whether it may read the messages whose tags are in its range of replies, which must be its alone. */
+    public boolean mayReadOwnReplies(final String topic)
+    {
+        return mayReadAll(topic) || allows(Right.READ, topic) && !source.policy().sharesReplies(user);
     }
 
     public boolean mayUseTopic(final String topic)

@@ -29,6 +29,8 @@ public final class EncodedPolicy
     private final Quotas defaults;
     private final IntArrayList serialOffsets = new IntArrayList();
     private final IntArrayList userOffsets = new IntArrayList();
+    /** Null until it is needed. */
+    private volatile Map<String, String> replyRivals;
 
     /**
      * Safe for arbitrary input.
@@ -97,11 +99,26 @@ public final class EncodedPolicy
         return null == rules ? Policy.EMPTY.decide(principal, right, name).isAllowed() : rules.allows(right, name);
     }
 
+    /** Whether a user's range of {@link ReplyTags} is that of another requester too. Version 0.6 stored such users. */
+    public boolean sharesReplies(final String user)
+    {
+        return replyRivals().containsKey(user);
+    }
+
     public Policy decode()
     {
         final Map<String, UserRules> users = new HashMap<>();
         userOffsets.forEachInt((offset) -> users.put(text(offset), new Cursor(end(offset)).rules()));
         return new Policy(users, defaults, Set.copyOf(serialOffsets.stream().map(this::text).toList()));
+    }
+
+    Map<String, String> replyRivals()
+    {
+        if (null == replyRivals)
+        {
+            replyRivals = ReplyTags.rivals(userOffsets.stream().map(this::text).toList(), this::rules);
+        }
+        return replyRivals;
     }
 
     /** The offset of a text, or 0. */

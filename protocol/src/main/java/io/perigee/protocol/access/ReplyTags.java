@@ -1,8 +1,12 @@
 package io.perigee.protocol.access;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Divides the hashes of tags in {@link SystemTopics#REPLY} among the users. A broker selects replies by the hash of
@@ -55,15 +59,43 @@ public final class ReplyTags
     /** @throws IllegalArgumentException if two users who may read replies have the same range. */
     public static void checkRanges(final Policy policy)
     {
+        check(rivals(policy.users().keySet(), policy.users()::get));
+    }
+
+    /** The same for the form that a broker has. */
+    public static void checkRanges(final EncodedPolicy policy)
+    {
+        check(policy.replyRivals());
+    }
+
+    /** For each user who may read replies, another such user of its range. Only the rules of those are looked up. */
+    static Map<String, String> rivals(final Collection<String> users, final Function<String, UserRules> rules)
+    {
+        final Predicate<String> readsReplies = (user) -> rules.apply(user).allows(Right.READ, SystemTopics.REPLY);
         final Map<Integer, String> userByRange = new HashMap<>();
-        policy.users().forEach((user, rules) ->
+        final Map<String, String> rivals = new TreeMap<>();
+        for (final String user : users)
         {
-            final String other =
-                rules.allows(Right.READ, SystemTopics.REPLY) ? userByRange.put(range(user), user) : null;
-            Policy.require(null == other, "the names of the users " + other + " and " + user + " have the same " +
-                "hash, so each could read the other's replies; rename one, or take 'read' for " + SystemTopics.REPLY +
-                " from it");
-        });
+            final int range = range(user);
+            final String other = userByRange.putIfAbsent(range, user);
+            if (null != other && readsReplies.test(user))
+            {
+                userByRange.put(range, user);
+                if (readsReplies.test(other))
+                {
+                    rivals.put(user, other);
+                    rivals.put(other, user);
+                }
+            }
+        }
+        return rivals;
+    }
+
+    private static void check(final Map<String, String> rivals)
+    {
+        rivals.forEach((user, other) -> Policy.require(false, "the names of the users " + user + " and " + other +
+            " have the same hash, so each could read the other's replies; rename one, or take 'read' for " +
+            SystemTopics.REPLY + " from it"));
     }
 
     /** Append the letters that give a text a hash; null if other characters would be needed. */

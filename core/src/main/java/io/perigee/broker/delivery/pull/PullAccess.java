@@ -44,7 +44,7 @@ public final class PullAccess
         if (rights != checked && !isDenied)
         {
             checked = rights;
-            isDenied = !(isOfOwnReplies ? rights.allows(Right.READ, topic) : rights.mayReadAll(topic)) ||
+            isDenied = !(isOfOwnReplies ? rights.mayReadOwnReplies(topic) : rights.mayReadAll(topic)) ||
                 null != group && !rights.allows(Right.GROUPS, group);
             if (isDenied)
             {
