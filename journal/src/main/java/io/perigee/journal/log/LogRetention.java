@@ -117,7 +117,7 @@ public final class LogRetention
         isWriteDue = policy.timeMs() != file.timeMs();
         if (!file.restore(leader, ages, endPosition))
         {
-            writeBothSlots();
+            file.tryWriteBoth(policy.timeMs(), leader, ages);
         }
         compareWithLeader();
 
@@ -285,7 +285,7 @@ public final class LogRetention
         trimPosition = Math.min(trimPosition, position);
         if (ages.cut(position))
         {
-            writeBothSlots();
+            file.tryWriteBoth(policy.timeMs(), leader, ages);
         }
     }
 
@@ -413,12 +413,5 @@ public final class LogRetention
             nextWriteNs = nowNs + TimeUnit.MILLISECONDS.toNanos(intervalMs);
             isWriteDue = !file.tryWrite(policy.timeMs(), leader, ages);
         }
-    }
-
-    /** Damage to one slot must not bring ages back that are too high. */
-    private void writeBothSlots()
-    {
-        file.tryWrite(policy.timeMs(), leader, ages);
-        file.tryWrite(policy.timeMs(), leader, ages);
     }
 }

@@ -50,9 +50,7 @@ public final class RetentionFile implements AutoCloseable
             if (source.isPresent())
             {
                 target.putSettings(source.timeMs(), new LeaderRetention());
-                // Both slots, so that damage to one does not bring the old ages back.
-                target.file.tryWrite(target.buffer, AGES_OFFSET + Long.BYTES);
-                target.file.tryWrite(target.buffer, AGES_OFFSET + Long.BYTES);
+                target.file.tryWriteBoth(target.buffer, AGES_OFFSET + Long.BYTES);
             }
         }
     }
@@ -81,6 +79,13 @@ public final class RetentionFile implements AutoCloseable
     {
         putSettings(timeMs, leader);
         return file.tryWrite(buffer, ages.encode(buffer, AGES_OFFSET));
+    }
+
+    /** For ages that have fallen: damage to one slot must not bring those back that are too high. */
+    void tryWriteBoth(final long timeMs, final LeaderRetention leader, final SegmentAges ages)
+    {
+        putSettings(timeMs, leader);
+        file.tryWriteBoth(buffer, ages.encode(buffer, AGES_OFFSET));
     }
 
     @Override

@@ -64,6 +64,12 @@ public final class HintFile implements AutoCloseable
         }
     }
 
+    /** The same in both slots, so that damage to one does not bring an earlier payload back. */
+    public boolean tryWriteBoth(final DirectBuffer payload, final int length)
+    {
+        return tryWrite(payload, length) && tryWrite(payload, length);
+    }
+
     /** The next write opens the file again. */
     @Override
     public void close()
