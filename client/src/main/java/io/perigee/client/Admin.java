@@ -198,11 +198,12 @@ public interface Admin extends AutoCloseable
      * @param writeQueueCount queues that producers send to; 0 to leave the number as it is.
      * @param permission      bits of {@link Permission}; {@link #UNCHANGED} to leave it as it is.
      * @throws PerigeeException with QUEUES_UNREAD if a queue to remove has last values, or messages that a group has
-     *                          not read or no group has; with QUEUES_UNREADABLE for more write queues than read queues.
+     *                          not read or no group has; with QUEUES_UNREADABLE for more write queues than read queues;
+     *                          with KEYS_WOULD_MOVE for another number of write queues if it has last values.
      */
     TopicInfo alterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
 
-    /** Change a topic like {@link #alterTopic}, also if that hides messages from consumers. */
+    /** Change a topic like {@link #alterTopic}, also if that hides messages from consumers or moves keys. */
     TopicInfo forceAlterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
 
     /**

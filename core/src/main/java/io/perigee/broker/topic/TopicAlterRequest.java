@@ -12,7 +12,8 @@ import java.util.stream.IntStream;
 
 /**
  * Changes the numbers of queues or the permission of a topic. Unless it is forced, it must hide no message from
- * consumers. Delayed messages and open transactions need no check, because they move to a queue that remains.
+ * consumers, and move no key of a last value. Delayed messages and open transactions need no check, because they move
+ * to a queue that remains.
  */
 final class TopicAlterRequest extends TopicRequest
 {
@@ -72,7 +73,7 @@ final class TopicAlterRequest extends TopicRequest
             return finish(ErrorCode.REQUEST_INVALID);
         }
         final boolean hasSameQueues = readCount == topic.readQueueCount() && writeCount == topic.writeQueueCount();
-        if (!isForced && !hasSameQueues && hidesMessages(topic, readCount, writeCount))
+        if (!isForced && !hasSameQueues && isHarmful(topic, readCount, writeCount))
         {
             return true;
         }
@@ -93,6 +94,19 @@ final class TopicAlterRequest extends TopicRequest
         }
 
         return isDone;
+    }
+
+    /** Refuses the request if it is. */
+    private boolean isHarmful(final Topic topic, final int readCount, final int writeCount)
+    {
+        return hidesMessages(topic, readCount, writeCount) ||
+            writeCount != topic.writeQueueCount() && hasValues(topic) && finish(ErrorCode.KEYS_WOULD_MOVE);
+    }
+
+    private boolean hasValues(final Topic topic)
+    {
+        return coordinator.keepsLastValues.test(topicId) &&
+            IntStream.range(0, topic.storedQueueCount()).mapToObj(topic::queue).anyMatch(this::isNeeded);
     }
 
     /** Refuses the request if it does. */

@@ -2,9 +2,12 @@ package io.perigee.server.command;
 
 import io.perigee.client.Admin;
 import io.perigee.client.LastValueInfo;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.KeyMoves;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.TopicCreation;
 import io.perigee.server.command.admin.TopicQueues;
@@ -72,11 +75,14 @@ final class TopicsCommand implements Callable<Integer>
             names = "--queues", paramLabel = "N", defaultValue = "4",
             description = "Number of queues at each broker. Default: ${DEFAULT-VALUE}.") final int queues,
         @Option(names = "--cluster", paramLabel = "C", description = "Only at the brokers of this cluster.")
-        final String cluster)
+        final String cluster,
+        @Option(names = "--force", description = "Also if further brokers move the keys of last values.")
+        final boolean isForced)
     {
         return options.requestCluster(terminal, cluster, (brokers) ->
         {
-            final boolean isNew = TopicCreation.create(brokers, name, queues);
+            final boolean isNew = TopicCreation.create(brokers, name, queues,
+                () -> !isForced && (null == cluster ? KeyMoves.hasValues(brokers, name) : hasValues(options, name)));
             return options.isJson() ?
                 new JsonText().beginObject().field("topic", name).field("queues", queues).endObject().toString() :
                 (isNew ? "created " : "exists already: ") + name + " with " + queues + " queues" +
@@ -100,7 +106,7 @@ final class TopicsCommand implements Callable<Integer>
         @Option(
             names = "--permission", paramLabel = "P", converter = PermissionText.Converter.class,
             description = "What clients may do: rw, r (read), w (write) or none.") final Integer permission,
-        @Option(names = "--force", description = "Also if that hides unread messages or last values from consumers.")
+        @Option(names = "--force", description = "Also if that hides unread messages, or hides or moves last values.")
         final boolean isForced)
     {
         final int readQueueCount = 0 == readQueues ? queues : readQueues;
@@ -108,25 +114,20 @@ final class TopicsCommand implements Callable<Integer>
         final int newPermission = null == permission ? Admin.UNCHANGED : permission;
         return options.request(terminal, name, (brokers) ->
         {
+            final boolean movesKeys = 0 != writeQueueCount && KeyMoves.areCausedBy(brokers, name, writeQueueCount);
+            if (movesKeys && !isForced)
+            {
+                throw KeyMoves.refusal("topic '" + name + "' was not altered");
+            }
             if (0 != writeQueueCount)
             {
                 // The keys would move now, and again when the change is completed.
                 brokers.checkNoneMissing("topic '" + name + "' was not altered");
             }
-            final Map<String, Boolean> movesKeys = brokers.request((admin) ->
-            {
-                final boolean isMoving = 0 != writeQueueCount && movesLastValues(admin, name, writeQueueCount);
-                if (isForced)
-                {
-                    admin.forceAlterTopic(name, readQueueCount, writeQueueCount, newPermission);
-                }
-                else
-                {
-                    admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission);
-                }
-                return isMoving;
-            });
-            if (movesKeys.containsValue(true))
+            brokers.request((admin) -> isForced ?
+                admin.forceAlterTopic(name, readQueueCount, writeQueueCount, newPermission) :
+                admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission));
+            if (movesKeys)
             {
                 terminal.err().println("warning: most keys of '" + name + "' now belong to other queues. A last " +
                     "value moves with its next message, so publish all values again before you remove queues." +
@@ -197,20 +198,12 @@ final class TopicsCommand implements Callable<Integer>
             terminal, name, (brokers) -> TopicQueues.text(brokers, name, group, options.isJson()));
     }
 
-    private static boolean movesLastValues(final Admin admin, final String name, final int writeQueueCount)
+    /** At any broker, also of another cluster. */
+    private static boolean hasValues(final ClientOptions options, final String name)
     {
-        try
+        try (PerigeeClient perigee = options.connect(); BrokerAdmins brokers = BrokerAdmins.find(perigee, name))
         {
-            return admin.describeLastValues(name).keyCount() > 0 &&
-                admin.describeTopic(name).writeQueueCount() != writeQueueCount;
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.BROKER_UNREACHABLE == ex.code())
-            {
-                throw ex;
-            }
-            return false; // The change reports the refusal.
+            return KeyMoves.hasValues(brokers, name);
         }
     }
 

@@ -71,6 +71,25 @@ class ManyBrokersCommandSystemTest
     }
 
     @Test
+    void shouldMoveTheKeysOfLastValuesOnlyByForce() throws Exception
+    {
+        run(ExitCode.OK, "topics", "create", "prices", "--cluster", "cluster-b1");
+        run(ExitCode.OK, "topics", "last-values", "prices", "--max-keys", "9");
+        run(ExitCode.OK, "pub", "prices", "--key-separator", ":", "--lines",
+            Files.writeString(directory.resolve("lines"), "a:x\n").toString());
+
+        assertTrue(run(ExitCode.FAILED, "topics", "create", "prices").err().startsWith("error PG-1055: "));
+        assertTrue(run(ExitCode.FAILED, "topics", "create", "prices", "--cluster", "cluster-b2").err()
+            .startsWith("error PG-1055: "));
+        run(ExitCode.OK, "topics", "create", "prices", "--force");
+        createAtBoth("prices", 4);
+        assertTrue(run(ExitCode.FAILED, "topics", "alter", "prices", "--queues", "5").err()
+            .startsWith("error PG-1055: topic 'prices' was not altered"));
+        createAtBoth("prices", 4);
+        run(ExitCode.OK, "topics", "alter", "prices", "--queues", "5", "--force");
+    }
+
+    @Test
     void shouldMapKeysAndReplayedQueuesOverAllBrokers() throws Exception
     {
         createAtBoth("keyed", 2);

@@ -36,9 +36,22 @@ class FewerQueuesTest extends ClientFixture
         broker.store("orders", new OutgoingMessage().queueId(2).keys(bytes("k"), 0, 1).body(bytes("v"), 0, 1));
         read("risk");
 
-        assertEquals(3, admin.alterTopic("orders", 3, 3, Admin.UNCHANGED).readQueueCount());
+        assertEquals(3, admin.forceAlterTopic("orders", 3, 3, Admin.UNCHANGED).readQueueCount());
         assertCode(ErrorCode.QUEUES_UNREAD, () -> admin.alterTopic("orders", 2, 2, Admin.UNCHANGED));
         assertEquals(2, admin.forceAlterTopic("orders", 2, 2, Admin.UNCHANGED).readQueueCount());
+    }
+
+    @Test
+    void shouldKeepTheQueuesOfKeysUnlessForced()
+    {
+        admin.keepLastValues("orders", 10, 100);
+        assertEquals(5, admin.alterTopic("orders", 5, 5, Admin.UNCHANGED).writeQueueCount());
+        broker.store("orders", new OutgoingMessage().queueId(0).keys(bytes("k"), 0, 1).body(bytes("v"), 0, 1));
+
+        assertCode(ErrorCode.KEYS_WOULD_MOVE, () -> admin.alterTopic("orders", 6, 6, Admin.UNCHANGED));
+        assertCode(ErrorCode.KEYS_WOULD_MOVE, () -> admin.alterTopic("orders", 0, 2, Admin.UNCHANGED));
+        assertEquals(6, admin.alterTopic("orders", 6, 5, Admin.UNCHANGED).readQueueCount());
+        assertEquals(6, admin.forceAlterTopic("orders", 6, 6, Admin.UNCHANGED).writeQueueCount());
     }
 
     @Test

@@ -612,7 +612,7 @@ class RelayTest extends ClientFixture
             expire();
         }
         final Relay relay = start("prices");
-        broker.admin().alterTopic("prices", 4, 4, Admin.UNCHANGED);
+        broker.admin().forceAlterTopic("prices", 4, 4, Admin.UNCHANGED);
 
         assertNull(relay.status().fault());
         assertEquals(values(broker, keys), values(target, keys));

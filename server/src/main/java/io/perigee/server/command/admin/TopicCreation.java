@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 import static io.perigee.protocol.Limit.QUEUES_PER_TOPIC;
 
@@ -17,12 +18,21 @@ public final class TopicCreation
     {
     }
 
-    /** Returns false if all brokers had the topic before, with as many queues. */
-    public static boolean create(final BrokerAdmins brokers, final String name, final int queues)
+    /**
+     * Returns false if all brokers had the topic before, with as many queues.
+     *
+     * @param movesKeys whether last values forbid a further broker.
+     */
+    public static boolean create(
+        final BrokerAdmins brokers, final String name, final int queues, final BooleanSupplier movesKeys)
     {
         // Checked first, so that a topic does not get different numbers of queues.
         final Map<String, Integer> known = brokers.request((admin) -> queueCount(admin, name));
         known.forEach((broker, count) -> checkQueueCount(brokers, broker, name, count, queues));
+        if (known.containsValue(0) && movesKeys.getAsBoolean())
+        {
+            throw KeyMoves.refusal("topic '" + name + "' was not created at further brokers");
+        }
         brokers.request((admin) -> create(admin, name, queues));
         brokers.checkAllAnswered("topic '" + name + "' was created");
         return known.containsValue(0);

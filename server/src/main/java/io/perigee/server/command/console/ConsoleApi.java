@@ -9,6 +9,7 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.ClientList;
 import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
+import io.perigee.server.command.admin.KeyMoves;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.QueueStart;
@@ -138,7 +139,8 @@ final class ConsoleApi implements AutoCloseable
         final int queues = (int)query.number("queues", QUEUES_DEFAULT, 1, Integer.MAX_VALUE);
 
         return request(1, "", (brokers) -> new JsonText().beginObject().field("topic", name).field("queues", queues)
-            .field("created", TopicCreation.create(brokers, name, queues)).endObject().toString());
+            .field("created", TopicCreation.create(brokers, name, queues, () -> KeyMoves.hasValues(brokers, name)))
+            .endObject().toString());
     }
 
     private String send(final Query query)

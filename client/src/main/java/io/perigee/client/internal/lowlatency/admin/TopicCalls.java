@@ -74,7 +74,8 @@ public final class TopicCalls
         return alter(topic, readQueueCount, writeQueueCount, permission, false);
     }
 
-    static Call<TopicInfo> alter(
+    /** @param isForced also for a relay's target, whose keys have moved at the source already. */
+    public static Call<TopicInfo> alter(
         final String topic,
         final int readQueueCount,
         final int writeQueueCount,

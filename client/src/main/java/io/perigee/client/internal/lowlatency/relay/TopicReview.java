@@ -222,7 +222,7 @@ final class TopicReview
     private void addQueues(final Refusal message, final TopicInfo source, final TopicInfo target)
     {
         final int count = Math.max(message.queueId + 1, Math.max(source.queueCount(), target.queueCount()));
-        tryChange(TopicCalls.alter(target.name(), count, count, Admin.UNCHANGED), (result) ->
+        tryChange(TopicCalls.alter(target.name(), count, count, Admin.UNCHANGED, true), (result) ->
         {
             onMended(message, result, "topic " + target.name() + " has " + count + " queues at the target now");
             reviewNext();
