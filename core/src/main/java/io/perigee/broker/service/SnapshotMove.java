@@ -26,6 +26,7 @@ final class SnapshotMove
 {
     private static final int CHUNK_LENGTH = 64 * 1024;
     private static final int STEP_COUNT = 64;
+    private static final String UNREADABLE_QUEUE = "because a consume queue cannot be read";
 
     private enum Stage
     {
@@ -85,6 +86,11 @@ final class SnapshotMove
         progressOffset = progressEnd - 1;
     }
 
+    static String damageAt(final long position)
+    {
+        return "because the record at position " + position + " is damaged";
+    }
+
     /** Whether its manifest or a newer one is in the queue, or the move must begin again. */
     boolean isEnded()
     {
@@ -127,7 +133,7 @@ final class SnapshotMove
         {
             case CHUNKS -> nextChunk <= old.lastChunk() ? copyChunk() : endChunks();
             case PROGRESS -> copyProgress();
-            case INPUTS -> inputs.isLocated() ? copyInput(inputs.first()) : inputs.locate();
+            case INPUTS -> inputs.isLocated() ? copyInput(inputs.first()) : locateInput();
             case MANIFEST -> unsentEnd > unsentOffset ? sendChunk() : sendManifest();
             case APPENDING -> false;
         };
@@ -198,6 +204,14 @@ final class SnapshotMove
         return true;
     }
 
+    private boolean locateInput()
+    {
+        final boolean isRead = inputs.locate();
+        obstacle = isRead ? obstacle : UNREADABLE_QUEUE;
+
+        return isRead;
+    }
+
     /** A tick that no instance has applied only advances the time, and must not count as a missed input. */
     private boolean copyInput(final InputMerge.Input input)
     {
@@ -256,7 +270,7 @@ final class SnapshotMove
         final boolean isRead = reader.read(queue, offset);
         if (!isRead)
         {
-            obstacle = "because the record at position " + reader.entry.recordPosition() + " is damaged";
+            obstacle = reader.locate(queue, offset) ? damageAt(reader.entry.recordPosition()) : UNREADABLE_QUEUE;
         }
 
         return isRead;

@@ -48,6 +48,10 @@ public final class SnapshotRetention implements Duty
     private long nextSearchNs;
     private SnapshotMove move;
     private long reportNs;
+    /** A service whose newest manifest cannot be read, and the position of that record; null without one. */
+    private String damagedService;
+    private long damagedPosition;
+    private long damageReportNs;
 
     public SnapshotRetention(
         final BrokerContext ctx, final CommitLog log, final TopicTable topics, final SnapshotAppender appender)
@@ -66,7 +70,7 @@ public final class SnapshotRetention implements Duty
         {
             search();
         }
-        if (!isSearchComplete)
+        if (!isSearchComplete || null != damagedService)
         {
             return log.minPosition();
         }
@@ -78,6 +82,7 @@ public final class SnapshotRetention implements Duty
     public void onStart(final long nowNs)
     {
         nextSearchNs = nowNs;
+        damageReportNs = nowNs + STALL_NS;
     }
 
     @Override
@@ -87,6 +92,7 @@ public final class SnapshotRetention implements Duty
         {
             nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
             isSearchDue = true;
+            reportDamage(nowNs);
             beginMove(nowNs);
         }
 
@@ -105,6 +111,32 @@ public final class SnapshotRetention implements Duty
         return "services";
     }
 
+    /** Only the manifest tells where its snapshot starts, so the whole log waits for a repair. */
+    private void reportDamage(final long nowNs)
+    {
+        if (null != damagedService)
+        {
+            search();
+        }
+        if (null == damagedService)
+        {
+            damageReportNs = nowNs + STALL_NS;
+        }
+        else if (nowNs - damageReportNs >= 0)
+        {
+            damageReportNs = nowNs + REPORT_INTERVAL_NS;
+            log.repairs().request(damagedPosition);
+            report(damagedService, SnapshotMove.damageAt(damagedPosition));
+        }
+    }
+
+    private void report(final String service, final String obstacle)
+    {
+        final ErrorCode code = ErrorCode.SERVICE_HOLDS_LOG;
+        ctx.errorHandler().onError(new TransportException(code, code.label() + " " + code.sentence() +
+            ": service '" + service + "', " + obstacle + ". " + code.hint().replace("SERVICE", service)));
+    }
+
     private void beginMove(final long nowNs)
     {
         // The search tells the appender the length of the snapshots, so the first position may be too high.
@@ -112,7 +144,8 @@ public final class SnapshotRetention implements Duty
         if (null == move && movePosition > log.minPosition())
         {
             final long lengthBefore = appender.lengthBytes;
-            if (oldestPosition() < movePosition && isSearchComplete && appender.lengthBytes <= lengthBefore)
+            if (oldestPosition() < movePosition && isSearchComplete && null == damagedService &&
+                appender.lengthBytes <= lengthBefore)
             {
                 move = new SnapshotMove(oldest, mayCopyInputs(oldest), log, topics, reader, appender);
                 reportNs = nowNs + STALL_NS;
@@ -138,11 +171,8 @@ public final class SnapshotRetention implements Duty
         }
         else if (nowNs - reportNs >= 0)
         {
-            final ErrorCode code = ErrorCode.SERVICE_HOLDS_LOG;
-            final String service = move.snapshot.names().service();
             reportNs = nowNs + REPORT_INTERVAL_NS;
-            ctx.errorHandler().onError(new TransportException(code, code.label() + " " + code.sentence() +
-                ": service '" + service + "', " + move.obstacle() + ". " + code.hint().replace("SERVICE", service)));
+            report(move.snapshot.names().service(), move.obstacle());
         }
 
         return workCount;
@@ -153,6 +183,7 @@ public final class SnapshotRetention implements Duty
         isSearchDue = false;
         isSearchComplete = true;
         oldest = null;
+        damagedService = null;
         long lengthBytes = 0;
         // The table's own index by name belongs to the sequencer.
         final Map<String, Topic> byName = new LinkedHashMap<>();
@@ -189,6 +220,12 @@ public final class SnapshotRetention implements Duty
         {
             final long position = positionOf(manifests, offset);
             final RecordView message = reader.read(manifests, offset) ? reader.message.view() : null;
+            if (null == message && isInLog(position))
+            {
+                damagedService = names.service();
+                damagedPosition = position;
+                return null;
+            }
             final Manifest manifest =
                 null == message ? null : Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
             final ConsumeQueue chunkQueue = chunks.queue(0).consumeQueue();
@@ -209,6 +246,11 @@ public final class SnapshotRetention implements Duty
         }
 
         return null;
+    }
+
+    private boolean isInLog(final long position)
+    {
+        return Long.MAX_VALUE != position && position >= log.minPosition();
     }
 
     /** The highest number for a message that is removed or not stored yet. */

@@ -356,12 +356,14 @@ class ServiceTest extends ClientFixture
         assertStops(ErrorCode.BOOKMARK_EXPIRED, "", () -> start(new CountingService()));
     }
 
-    @Test
-    void shouldHoldRetentionAtADamagedInputUntilTheServiceIsDeleted()
+    @ParameterizedTest
+    @CsvSource({"orders, 0", "counter%progress, 1"})
+    void shouldHoldRetentionAtADamagedInputOrManifestUntilTheServiceIsDeleted(final String topic, final int queueId)
     {
         shortenRetention();
         runAndApply(new CountingService(), "a").close();
-        final long position = broker.stored("orders").get(0).record().position();
+        final long position = broker.stored(topic).stream().filter((it) -> queueId == it.record().queueId())
+            .mapToLong((it) -> it.record().position()).max().orElseThrow();
         final List<String> errors = new ArrayList<>();
         broker.restart((ctx) -> shortenRetention(ctx.errorHandler((error) -> errors.add(error.getMessage()))));
         broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
