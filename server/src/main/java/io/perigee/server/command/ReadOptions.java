@@ -96,6 +96,11 @@ final class ReadOptions
         return isBrokerMissing;
     }
 
+    boolean hasEnd()
+    {
+        return null != untilMs;
+    }
+
     boolean hasSkipped()
     {
         return reporters.stream().anyMatch(SubscriptionReporter::hasSkipped);

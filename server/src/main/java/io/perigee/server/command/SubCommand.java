@@ -32,8 +32,8 @@ import java.util.concurrent.Callable;
     description = "Consume a topic and print its messages.",
     footer = {
         "",
-        "Exits with 0 after --count messages, with 3 when --timeout passes with fewer, when a broker of the topic",
-        "did not answer, or when messages are missing because they were damaged or removed."})
+        "Exits with 0 after --count messages, with 3 when it ends with fewer or before the end of --until, when a",
+        "broker of the topic did not answer, or when messages are missing because they were damaged or removed."})
 final class SubCommand implements Callable<Integer>
 {
     private static final int POLL_LIMIT = 512;
@@ -221,11 +221,13 @@ final class SubCommand implements Callable<Integer>
             }
 
             // A closed output has not taken all messages before the bookmark.
-            if (printer.flush())
+            final boolean isTaken = printer.flush();
+            final int code = exitCode(printer, isTaken, source.isAtEnd());
+            if (isTaken)
             {
                 terminal.err().println("bookmark " + source.bookmark());
             }
-            return exitCode(printer);
+            return code;
         }
     }
 
@@ -252,21 +254,28 @@ final class SubCommand implements Callable<Integer>
             terminal.err().println("the output has not taken the last messages: group " + group + " keeps them");
             return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED : ExitCode.PARTIAL;
         }
-        final int code = exitCode(printer);
+        final int code = exitCode(printer, isTaken, reader.isAtEnd());
         final boolean isPartial =
             read.hasSkipped() && (failsOnDamage || !skipsGaps) || reader.isWaiting() && printer.count() < count;
         return ExitCode.OK == code && isPartial ? ExitCode.PARTIAL : code;
     }
 
-    private int exitCode(final MessagePrinter printer)
+    private int exitCode(final MessagePrinter printer, final boolean isTaken, final boolean isAtEnd)
     {
-        if (printer.count() >= count)
+        if (printer.count() >= count && (isTaken || !read.hasEnd()))
         {
             return ExitCode.OK;
         }
         if (terminal.shutdownSignal().isRequested())
         {
             return ExitCode.INTERRUPTED;
+        }
+        if (read.hasEnd() && !(isTaken && isAtEnd))
+        {
+            terminal.err().println(isTaken ?
+                "--timeout has passed before the end of --until: raise it, or see 'perigee cluster health'" :
+                "the output has not taken all messages before the end of --until");
+            return ExitCode.PARTIAL;
         }
 
         return Long.MAX_VALUE == count && !read.isBrokerMissing() ? ExitCode.OK : ExitCode.PARTIAL;

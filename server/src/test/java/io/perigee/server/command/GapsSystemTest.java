@@ -66,6 +66,17 @@ class GapsSystemTest
     }
 
     @Test
+    void shouldFailIfTheTimeoutComesBeforeTheEnd()
+    {
+        for (final String options : List.of("", " --group risk", " --log-order"))
+        {
+            final String err = run(READ + " --timeout 1ms" + options).expect(ExitCode.PARTIAL).err();
+            assertTrue(err.contains("before the end of --until"), err);
+            assertEquals(4, run(READ + " --timeout 60s" + options).expect(ExitCode.OK).lines().size());
+        }
+    }
+
+    @Test
     void shouldFailAtDamageUntilTheGroupSkipsIt() throws Exception
     {
         damage("second", "third");
