@@ -47,7 +47,7 @@ public final class RepairSources
             (position) -> position < promotionPosition && ctx.nanoClock().nanoTime() - giveUpNs < 0 ?
             "the old master or one of its slaves" : null,
             "start or upgrade that broker, and let it complete its copy of the log; the wait ends after " +
-            BrokerContext.SLAVE_ABSENCE);
+            BrokerContext.SLAVE_ABSENCE + ", so to give that broker up, restart this one with that setting at 1s");
     }
 
     /** The master, which queries all its replicas. While this slave does not follow it, the other slaves. */

@@ -47,6 +47,7 @@ class PromotedRepairTest extends WaitingFixture
         promoteWithDamage(position);
 
         awaitNotice(other, "the old master");
+        awaitNotice(other, "restart this one with that setting at 1s");
         assertEquals(List.of(Obstacle.REPAIRING), client.admin().describeReplica().obstacles());
         assertEquals(List.of(), other.context().obstacles());
         expect("next");
