@@ -261,9 +261,8 @@ public final class BrokerMonitor
     /** Of the open transaction whose half message is the first in the log; 0 without one. */
     public long transactionAgeMs()
     {
-        final long startMs = tables.transactions.oldestStartMs();
-
-        return 0 == startMs ? 0 : Math.max(0, ctx.epochClock().time() - startMs);
+        return tables.transactions.oldestAgeMs(TimeUnit.NANOSECONDS.toMillis(
+            ctx.nanoClock().nanoTime() + ctx.get(BrokerContext.SKIPPED_TIME).getAsLong()));
     }
 
     /** When the next check of a transaction is due, in the manner of {@link #nextTimerMs()}. */

@@ -29,6 +29,8 @@ final class TestTransactions
     /** Of the last half message. */
     long id;
     long position;
+    /** Of the last transaction that was listed. */
+    long ageMs;
 
     TestTransactions(final BrokerFixture fixture, final String group)
     {
@@ -135,6 +137,7 @@ final class TestTransactions
             (row) ->
             {
                 ids.add(row.transactionId());
+                ageMs = row.ageMs();
                 row.skipTopicName();
                 row.skipGroupName();
             });

@@ -7,11 +7,14 @@ import io.perigee.protocol.TransactionOutcome;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which checks count towards giving a transaction up. */
 class TransactionCheckTest
@@ -28,6 +31,30 @@ class TransactionCheckTest
     void close()
     {
         fixture.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-3_600_000, 3_600_000})
+    void shouldAgeWithoutTheStepsOfTheClock(final long stepMs)
+    {
+        fixture.pass(20 * INTERVAL_NS);
+        fixture.stepWallClock(stepMs);
+        fixture.pass(20 * INTERVAL_NS);
+        assertAge(4_000, 4_500);
+
+        fixture.stop();
+        fixture.start();
+        fixture.pass(20 * INTERVAL_NS);
+        assertAge(stepMs > 0 ? 5_900 : 2_000, 7_000);
+    }
+
+    private void assertAge(final long leastMs, final long mostMs)
+    {
+        assertEquals(List.of(id), shop.list());
+        for (final long ageMs : List.of(shop.ageMs, fixture.broker().monitor().transactionAgeMs()))
+        {
+            assertTrue(ageMs >= leastMs && ageMs <= mostMs, ageMs + " ms");
+        }
     }
 
     @Test

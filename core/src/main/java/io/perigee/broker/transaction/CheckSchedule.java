@@ -73,14 +73,15 @@ final class CheckSchedule
         open.checkCount = 0;
         open.checkSessionId = 0;
         open.giveUpMs = Transaction.NEVER;
-        table.schedule(open, nowMs + Math.max(0, immunityMs(open) - Math.max(0, clockMs - open.startMs)));
+        open.begunMs = Math.min(open.begunMs, nowMs - Math.max(0, clockMs - open.startMs));
+        table.schedule(open, nowMs + Math.max(0, immunityMs(open) - open.ageMs(nowMs)));
     }
 
     /** Report the first transaction if it is overdue, and again after the same time. */
-    void reportOverdue(final long clockMs, final long nowMs)
+    void reportOverdue(final long nowMs)
     {
         final Transaction first = table.first();
-        if (nowMs >= nextReportMs && clockMs - first.startMs - immunityMs(first) >= OVERDUE_INTERVALS * intervalMs)
+        if (nowMs >= nextReportMs && first.ageMs(nowMs) - immunityMs(first) >= OVERDUE_INTERVALS * intervalMs)
         {
             nextReportMs = nowMs + OVERDUE_INTERVALS * intervalMs;
             counters.onOverdue(first, table.ofGroup(first.group).size());

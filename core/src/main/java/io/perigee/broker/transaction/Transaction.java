@@ -22,6 +22,8 @@ final class Transaction
     int lengthBytes;
 
     // The rest is in the memory of a leader only.
+    /** The latest moment at which it can have begun, by the monotonic clock. */
+    volatile long begunMs = NEVER;
     /** When the next check is due, by the monotonic clock. Changed by the table, which sorts by it. */
     long dueMs = NEVER;
     /** Checks that were answered without an outcome. */
@@ -54,6 +56,12 @@ final class Transaction
         this.queueId = queueId;
         this.startMs = startMs;
         this.immunitySeconds = immunitySeconds;
+    }
+
+    /** Never more than the true age; 0 at a broker that has not led since the transaction has begun. */
+    long ageMs(final long nowMs)
+    {
+        return nowMs > begunMs ? nowMs - begunMs : 0;
     }
 
     boolean isEnding()

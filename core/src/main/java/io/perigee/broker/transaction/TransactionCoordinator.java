@@ -105,7 +105,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
         }
 
         final long nowMs = schedule.nowMs();
-        schedule.reportOverdue(writer.clockMs(), nowMs);
+        schedule.reportOverdue(nowMs);
         final long limitPosition = writer.appendPosition() + COPY_LENGTH;
         final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition);
         nextNs = count > 0 ? nowNs : nowNs + INTERVAL_NS;

@@ -136,7 +136,7 @@ final class TransactionQueryRequest extends Request
     private boolean add(final Transaction open, final int checkCount)
     {
         final String topic = transactions.topics.byId(open.topicId).name();
-        final long ageMs = Math.max(0, transactions.writer.clockMs() - open.startMs);
+        final long ageMs = open.ageMs(transactions.schedule.nowMs());
         room -= ROW_LENGTH + topic.length() + open.group.length();
 
         return room >= 0 && rows.add(new Row(open, topic, ageMs, checkCount, open.lengthBytes));

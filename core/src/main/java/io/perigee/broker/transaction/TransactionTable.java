@@ -54,7 +54,7 @@ public final class TransactionTable implements ReplicatedTable
     private final TopicTable topics;
     private long lengthBytes;
     private volatile int count;
-    private volatile long oldestStartMs;
+    private volatile Transaction oldest;
 
     public TransactionTable(final TopicTable topics)
     {
@@ -67,10 +67,12 @@ public final class TransactionTable implements ReplicatedTable
         return count;
     }
 
-    /** When the transaction with the first half message in the log has begun, since 1970; 0 for none. Any thread. */
-    public long oldestStartMs()
+    /** Of the transaction that is first in the log, at a time of the monotonic clock; 0 for none. Any thread. */
+    public long oldestAgeMs(final long nowMs)
     {
-        return oldestStartMs;
+        final Transaction open = oldest;
+
+        return null == open ? 0 : open.ageMs(nowMs);
     }
 
     /** When a leader has the next check, by the monotonic clock. Groups that do not take their checks are left out. */
@@ -303,6 +305,6 @@ public final class TransactionTable implements ReplicatedTable
         lengthByTopic.addAndGet(open.topicId, addedLength);
         lengthByGroup.addAndGet(open.group, addedLength);
         count = byId.size();
-        oldestStartMs = byPosition.isEmpty() ? 0 : byPosition.firstEntry().getValue().startMs;
+        oldest = byPosition.isEmpty() ? null : byPosition.firstEntry().getValue();
     }
 }

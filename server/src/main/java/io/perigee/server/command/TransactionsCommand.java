@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -145,8 +146,10 @@ final class TransactionsCommand implements Callable<Integer>
             return options.request(terminal, "", (brokers) ->
             {
                 final Table table = new Table(brokers.column(), "GROUP", "OUTCOME", "ENDED", "YOUNGER");
-                brokers.request((admin) -> endGroup(admin, group, selection.minAge, isCommit))
-                    .forEach((broker, counts) -> table.row(broker, group, outcome, counts.ended, counts.younger));
+                final Map<String, Counts> byBroker =
+                    brokers.request((admin) -> endGroup(admin, group, selection.minAge, isCommit));
+                byBroker.forEach((broker, counts) -> table.row(broker, group, outcome, counts.ended, counts.younger));
+                explain(group, byBroker.values(), brokers.silent().isEmpty());
 
                 return table.text(options.isJson());
             });
@@ -161,6 +164,21 @@ final class TransactionsCommand implements Callable<Integer>
                 new JsonText().beginObject().field("id", name).field("outcome", outcome).endObject().toString() :
                 outcome + " " + name;
         }));
+    }
+
+    private void explain(final String group, final Collection<Counts> counts, final boolean haveAllAnswered)
+    {
+        final int younger = counts.stream().mapToInt(Counts::younger).sum();
+        if (younger > 0)
+        {
+            terminal.err().println("producer group " + group + " keeps " + younger + " open that " +
+                (1 == younger ? "is" : "are") + " younger than --older-than: wait, or lower that time");
+        }
+        else if (counts.stream().allMatch((ofBroker) -> 0 == ofBroker.ended))
+        {
+            terminal.err().println("producer group " + group + " has no open transaction" +
+                (haveAllAnswered ? "" : " at the brokers that have answered"));
+        }
     }
 
     private static Counts endGroup(final Admin admin, final String group, final Duration minAge, final boolean isCommit)

@@ -69,6 +69,8 @@ class TransactionsCommandSystemTest implements TransactionListener
 
             leaveOpen("third", "fourth");
             assertTrue(run("transactions rollback --group shop").expect(0).out().matches("(?s).*back +0 +2\n"));
+            assertTrue(run("transactions commit --group shop").err().contains("keeps 2 open that are younger"));
+            assertTrue(run("transactions commit --group shoq").err().contains("shoq has no open transaction"));
             assertTrue(run("transactions commit --group shop --older-than 0s").out().matches("(?s).*ted +2 +0\n"));
             assertTrue(run("sub orders --count 3").out().endsWith("fourth\n"));
             run("transactions commit").expect(2);
