@@ -112,7 +112,8 @@ final class ConsumeQueueRebuild
             damagePosition = NO_DAMAGE;
             searchedPosition = NO_DAMAGE;
         }
-        // Segments may have been removed since the last cycle.
+        // Since the last cycle, segments may have been removed, and a cut may have replaced what was read ahead.
+        scanner.refresh();
         scanner.seek(Math.max(scanner.cursor(), log.minPosition()));
         final long end = log.appendPosition();
         final long limit = Math.min(end, scanner.cursor() + BYTES_PER_CYCLE);

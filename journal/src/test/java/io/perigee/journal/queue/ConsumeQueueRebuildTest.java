@@ -30,6 +30,29 @@ class ConsumeQueueRebuildTest
     }
 
     @Test
+    void shouldNotRebuildFromRecordsThatWereCutOff()
+    {
+        fixture.append(0, 200);
+        fixture.stop();
+        fixture.storageIo.flipBit(fixture.file(0, 0), 5, 3);
+        fixture.start();
+        final long cutPosition = fixture.log.appendPosition();
+        fixture.appendUncommitted(1, 200);
+        fixture.assertEntry(0, 0);
+
+        fixture.log.cut(cutPosition);
+        fixture.append(2, 1);
+        fixture.append(1, 200);
+        fixture.checkpoint();
+        fixture.storageIo.flipBit(fixture.file(1, 0), 5, 3);
+        // Enough pages to push that block out of the memory.
+        fixture.append(2, 20_000);
+
+        fixture.assertReadable();
+        assertEquals(2, fixture.store.repairedBlocks());
+    }
+
+    @Test
     void shouldDetectFlippedEntry()
     {
         fill(930);

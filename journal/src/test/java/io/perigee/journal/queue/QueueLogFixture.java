@@ -92,6 +92,19 @@ final class QueueLogFixture
     /** Append messages to a queue, force them and index them. */
     void append(final int queueId, final int count)
     {
+        append(queueId, count, true);
+    }
+
+    /** Append and force messages that are never committed, and so get no entries. */
+    void appendUncommitted(final int queueId, final int count)
+    {
+        append(queueId, count, false);
+        final List<long[]> entries = expected.get(queueId);
+        entries.subList(entries.size() - count, entries.size()).clear();
+    }
+
+    private void append(final int queueId, final int count, final boolean isCommitted)
+    {
         for (int i = 0; i < count; i++)
         {
             final List<long[]> entries = expected.get(queueId);
@@ -108,7 +121,10 @@ final class QueueLogFixture
             final long position = log.appender().position();
             final long end = log.appender().publish(durablePosition);
             entries.add(new long[]{position, end - position, tagHash});
-            store.replay(queue(queueId), entries.size() - 1, position, (int)(end - position), tagHash);
+            if (isCommitted)
+            {
+                store.replay(queue(queueId), entries.size() - 1, position, (int)(end - position), tagHash);
+            }
         }
         durablePosition = log.appendPosition();
         log.flusher().force(durablePosition);
