@@ -33,6 +33,7 @@ public final class BrokerLog
 
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
+    private final Map<String, Long> snapshotPositions = new TreeMap<>();
     /** By the time of the first term on another host or after a reboot: how wrong a clock could be then. */
     private final TreeMap<Long, Long> bootErrorsMs = new TreeMap<>();
     private int removedCount;
@@ -89,7 +90,18 @@ public final class BrokerLog
 
     public boolean isTapped(final RecordView message, final long position)
     {
-        return taps.stream().anyMatch((tap) -> tap.onMessage(topicName(message.topicId()), message, position));
+        final String topic = topicName(message.topicId());
+        if (null != topic && topic.endsWith("%snapshots"))
+        {
+            snapshotPositions.put(topic, position);
+        }
+        return taps.stream().anyMatch((tap) -> tap.onMessage(topic, message, position));
+    }
+
+    /** Bytes of the log since the last snapshot of the service that has gone longest without one. */
+    public long lengthSinceSnapshots()
+    {
+        return endPosition - snapshotPositions.values().stream().min(Long::compare).orElse(endPosition);
     }
 
     public void onTopicDeleted(final int topicId, final long position)

@@ -45,9 +45,10 @@ final class UnequalDisks extends Fault
             return;
         }
         final BrokerLog log = world.checker.log(cluster.brokers.get(0));
-        // The manual asks for five times the length of the waiting messages.
+        // The manual asks for five times the length of the waiting messages, and of the inputs that services keep.
         final long freeBytes = (long)FREE_SEGMENTS * cluster.swarm.segmentLength() + 5 * log.records.stream()
-            .filter(Stored::isWaiting).map((each) -> each.sent).distinct().mapToLong((sent) -> sent.length + 256).sum();
+            .filter(Stored::isWaiting).map((each) -> each.sent).distinct()
+            .mapToLong((sent) -> sent.length + 256).sum() + 5 * log.lengthSinceSnapshots();
         world.await(() -> replicas.stream().allMatch((each) -> each.isReady() && each.endPosition() >= log.endPosition),
             SECONDS.toNanos(5));
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
