@@ -6,16 +6,20 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.KeyMoves;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /** {@code perigee cluster remove}: takes a broker that never returns out of the routes of all its topics. */
@@ -36,6 +40,9 @@ final class ClusterRemoveCommand implements Callable<Integer>
     @Parameters(paramLabel = "NAME", description = "Name of the broker.")
     private String name;
 
+    @Option(names = "--force", description = "Also if that moves the keys of last values.")
+    private boolean isForced;
+
     ClusterRemoveCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -53,7 +60,13 @@ final class ClusterRemoveCommand implements Callable<Integer>
                 throw new CommandException(ErrorCode.COMMAND_INVALID, "broker '" + name + "' runs",
                     "Drain it, let its groups read the rest, and stop all its replicas first.");
             }
-            removeAtOneOf(perigee, all.stream().filter((it) -> it.isMaster() && !name.equals(it.name())).toList());
+            final List<BrokerInfo> others =
+                all.stream().filter((it) -> it.isMaster() && !name.equals(it.name())).toList();
+            if (!isForced && !others.isEmpty())
+            {
+                checkLastValues(perigee, routes, others);
+            }
+            removeAtOneOf(perigee, others);
 
             final long startNs = System.nanoTime();
             while (routes.brokers().stream().anyMatch((broker) -> name.equals(broker.name())))
@@ -70,6 +83,25 @@ final class ClusterRemoveCommand implements Callable<Integer>
                 "removed broker " + name + ". The keys of its topics now move to other queues, and its messages are " +
                 "not read. It joins again if it is started with its data.");
             return ExitCode.OK;
+        }
+    }
+
+    /** Keys would also move between the other brokers, which would keep their old values. */
+    private void checkLastValues(final PerigeeClient perigee, final Admin routes, final List<BrokerInfo> others)
+    {
+        try (BrokerAdmins brokers = new BrokerAdmins(others.stream().map(BrokerInfo::name).toList(), perigee::admin))
+        {
+            final Set<String> topics = new TreeSet<>();
+            brokers.request(Admin::listTopics).values().forEach((all) -> all.forEach((it) -> topics.add(it.name())));
+            topics.removeIf((topic) -> !KeyMoves.hasValues(brokers, topic) ||
+                routes.brokers(topic).stream().noneMatch((broker) -> name.equals(broker.name())));
+            if (!topics.isEmpty())
+            {
+                throw new CommandException(ErrorCode.KEYS_WOULD_MOVE, "broker '" + name + "' was not removed, " +
+                    "because in " + String.join(", ", topics) + " " + ErrorCode.KEYS_WOULD_MOVE.sentence(),
+                    "Start an empty broker with its name, and create the topics again, which moves no key. Or add " +
+                    "--force, and then delete and recreate those topics.");
+            }
         }
     }
 

@@ -76,13 +76,13 @@ final class TopicsCommand implements Callable<Integer>
             description = "Number of queues at each broker. Default: ${DEFAULT-VALUE}.") final int queues,
         @Option(names = "--cluster", paramLabel = "C", description = "Only at the brokers of this cluster.")
         final String cluster,
-        @Option(names = "--force", description = "Also if further brokers move the keys of last values.")
+        @Option(names = "--force", description = "Also while a broker is missing, or if last values move.")
         final boolean isForced)
     {
         return options.requestCluster(terminal, cluster, (brokers) ->
         {
-            final boolean isNew = TopicCreation.create(brokers, name, queues,
-                () -> !isForced && (null == cluster ? KeyMoves.hasValues(brokers, name) : hasValues(options, name)));
+            final boolean isNew = TopicCreation.create(brokers, name, queues, isForced,
+                () -> null == cluster ? KeyMoves.hasValues(brokers, name) : hasValues(options, name));
             return options.isJson() ?
                 new JsonText().beginObject().field("topic", name).field("queues", queues).endObject().toString() :
                 (isNew ? "created " : "exists already: ") + name + " with " + queues + " queues" +
@@ -177,6 +177,12 @@ final class TopicsCommand implements Callable<Integer>
     {
         return options.request(terminal, name, (brokers) ->
         {
+            if (brokers.areSeveral())
+            {
+                // A broker that has missed the deletion would bring the messages back.
+                brokers.request((admin) -> admin.describeTopic(name));
+                brokers.checkNoneMissing("topic '" + name + "' was not deleted");
+            }
             final Set<String> changed = brokers.request((admin) -> delete(admin, name)).keySet();
             brokers.checkAllAnswered("topic '" + name + "' was deleted");
             return options.isJson() ? new JsonText().beginObject().field("topic", name).endObject().toString() :

@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Commands while one of two brokers is away, and while a topic gains one. */
@@ -67,7 +69,7 @@ class AwayBrokerCommandSystemTest
         }
         for (final String refused : List.of("query --topic orders --key k", "topics alter orders --queues 8",
             "groups reset-offset risk --topic orders --to earliest", "topics create fills", "cluster drain b2",
-            "cluster transfer-leader b2"))
+            "topics delete orders", "cluster transfer-leader b2"))
         {
             assertNamesAbsence(run(ExitCode.UNREACHABLE, refused));
         }
@@ -77,7 +79,11 @@ class AwayBrokerCommandSystemTest
         run(ExitCode.OK, "cluster resume b1");
         assertTrue(run(ExitCode.FAILED, "topics describe order").err().contains("Did you mean 'orders'?"));
 
-        run(ExitCode.OK, "cluster remove b2");
+        assertFalse(run(ExitCode.PARTIAL, "topics").out().contains("fills"));
+
+        run(ExitCode.UNREACHABLE, "topics last-values orders --max-keys 10");
+        assertTrue(run(ExitCode.FAILED, "cluster remove b2").err().contains("PG-1055"));
+        run(ExitCode.OK, "cluster remove b2 --force");
         assertEquals(List.of("healthy"), run(ExitCode.OK, "cluster health").lines());
         assertEquals(List.of("one"), run(ExitCode.OK, "sub orders --until end --raw").lines());
         assertEquals(1 + 4, run(ExitCode.OK, "topics describe orders").lines().size());
@@ -87,6 +93,8 @@ class AwayBrokerCommandSystemTest
     void shouldNameTheTopicsThatANewLogLacks() throws Exception
     {
         run(ExitCode.OK, "topics create orders --queues 2");
+        run(ExitCode.OK, "topics last-values orders --max-keys 77");
+        Stream.of("a", "b", "c", "d").forEach((key) -> run(ExitCode.OK, "pub orders 1 --key " + key));
         second.terminate();
         second.awaitExit();
         Files.move(directory.resolve("b2"), directory.resolve("lost"));
@@ -97,6 +105,8 @@ class AwayBrokerCommandSystemTest
             run(ExitCode.PARTIAL, "cluster health").lines());
         run(ExitCode.OK, "topics create orders --queues 2");
         run(ExitCode.OK, "cluster health --wait 10s");
+        assertEquals(2, run(ExitCode.OK, "topics last-values orders").lines().stream()
+            .filter((line) -> line.contains(" 77 ")).count());
     }
 
     @Test

@@ -303,7 +303,7 @@ class ManyBrokersCommandSystemTest
         assertTrue(run(ExitCode.UNREACHABLE, "groups", "delete", "g").err()
             .startsWith("error PG-1002: group 'g' was deleted, but broker b2 did not answer"));
         assertTrue(run(ExitCode.UNREACHABLE, "topics", "delete", "orders").err()
-            .startsWith("error PG-1002: topic 'orders' was deleted, but broker b2 did not answer"));
+            .startsWith("error PG-1002: topic 'orders' was not deleted, because broker b2 did not answer"));
         second.close();
         second = broker("b2");
         second.awaitLine("ready in ");
@@ -325,7 +325,7 @@ class ManyBrokersCommandSystemTest
         assertEquals("broker b2 did not answer" + System.lineSeparator(), consumed.err());
         assertEquals(List.of("published 1 messages, 0 failed"),
             run(ExitCode.PARTIAL, "replay", "orders", "--to", "orders").lines());
-        assertTrue(run(ExitCode.UNREACHABLE, "topics", "create", "trades").err()
+        assertTrue(run(ExitCode.UNREACHABLE, "topics", "create", "trades", "--force").err()
             .startsWith("error PG-1002: topic 'trades' was created, but broker b2 did not answer"));
     }
 

@@ -1,6 +1,8 @@
 package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.LastValueInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
@@ -21,21 +23,50 @@ public final class TopicCreation
     /**
      * Returns false if all brokers had the topic before, with as many queues.
      *
-     * @param movesKeys whether last values forbid a further broker.
+     * @param isForced  whether to create it also where that moves keys, now or when a missing broker gets it.
+     * @param hasValues whether the topic has last values, which forbid a further broker.
      */
     public static boolean create(
-        final BrokerAdmins brokers, final String name, final int queues, final BooleanSupplier movesKeys)
+        final BrokerAdmins brokers,
+        final String name,
+        final int queues,
+        final boolean isForced,
+        final BooleanSupplier hasValues)
     {
         // Checked first, so that a topic does not get different numbers of queues.
         final Map<String, Integer> known = brokers.request((admin) -> queueCount(admin, name));
         known.forEach((broker, count) -> checkQueueCount(brokers, broker, name, count, queues));
-        if (known.containsValue(0) && movesKeys.getAsBoolean())
+        if (known.containsValue(0) && !isForced)
         {
-            throw KeyMoves.refusal("topic '" + name + "' was not created at further brokers");
+            brokers.checkNoneMissing("topic '" + name + "' was not created without --force");
+            if (hasValues.getAsBoolean() && addsBroker(brokers, name))
+            {
+                throw KeyMoves.refusal("topic '" + name + "' was not created at further brokers");
+            }
         }
         brokers.request((admin) -> create(admin, name, queues));
+        if (known.containsValue(0) && known.containsValue(queues))
+        {
+            copyLastValueLimits(brokers, name);
+        }
         brokers.checkAllAnswered("topic '" + name + "' was created");
         return known.containsValue(0);
+    }
+
+    /** A broker that has lost the topic with its log is still in the route, so no key moves when it gets it again. */
+    private static boolean addsBroker(final BrokerAdmins brokers, final String name)
+    {
+        return brokers.requestNamed((broker, admin) ->
+            admin.brokers(name).stream().map(BrokerInfo::name).noneMatch(broker::equals)).containsValue(true);
+    }
+
+    /** Otherwise the values that a further broker accepts would be in no snapshot. */
+    private static void copyLastValueLimits(final BrokerAdmins brokers, final String name)
+    {
+        final Map<String, LastValueInfo> limits = brokers.request((admin) -> admin.describeLastValues(name));
+        limits.values().stream().filter((kept) -> kept.maxKeys() > 0).findFirst().ifPresent((kept) ->
+            brokers.requestNamed((broker, admin) -> limits.get(broker).maxKeys() > 0 ?
+            kept : admin.keepLastValues(name, kept.maxKeys(), kept.maxLengthBytes())));
     }
 
     /** Number of queues, 0 if there is no such topic. Also 0 if it is hidden: the creation names the missing right. */

@@ -139,7 +139,8 @@ final class ConsoleApi implements AutoCloseable
         final int queues = (int)query.number("queues", QUEUES_DEFAULT, 1, Integer.MAX_VALUE);
 
         return request(1, "", (brokers) -> new JsonText().beginObject().field("topic", name).field("queues", queues)
-            .field("created", TopicCreation.create(brokers, name, queues, () -> KeyMoves.hasValues(brokers, name)))
+            .field("created",
+            TopicCreation.create(brokers, name, queues, false, () -> KeyMoves.hasValues(brokers, name)))
             .endObject().toString());
     }
 
