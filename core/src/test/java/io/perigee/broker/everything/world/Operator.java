@@ -52,7 +52,7 @@ public final class Operator
             }
             else
             {
-                admin.alterTopic(topic, queueCount, queueCount, Permission.READ_WRITE);
+                admin.forceAlterTopic(topic, queueCount, queueCount, Permission.READ_WRITE);
             }
         });
     }
