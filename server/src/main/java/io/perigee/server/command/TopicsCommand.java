@@ -179,8 +179,8 @@ final class TopicsCommand implements Callable<Integer>
         {
             if (brokers.areSeveral())
             {
-                // A broker that has missed the deletion would bring the messages back.
-                brokers.request((admin) -> admin.describeTopic(name));
+                // A broker that has missed the deletion would bring the messages back. This query needs no right.
+                brokers.request(Admin::isBrokerDrained);
                 brokers.checkNoneMissing("topic '" + name + "' was not deleted");
             }
             final Set<String> changed = brokers.request((admin) -> delete(admin, name)).keySet();
