@@ -170,7 +170,8 @@ class SilentBrokerTest
     @Test
     void shouldRefuseSendsWhileTheGatewayStops() throws Exception
     {
-        final Message message = new Message(sharedTopic, new byte[1]);
+        // With a key, the one-way send stays at the suspended broker, and the stop waits for it.
+        final Message message = new Message(sharedTopic, "", "key", new byte[1]);
         final MessageQueue queue = new MessageQueue(sharedTopic, SECOND, 0);
         fixture.producer().send(message, queue);
         second.suspend(true);
