@@ -36,10 +36,10 @@ final class GroupOffsets
         asked[queue] = Math.max(asked[queue], minOffset);
     }
 
-    /** Whether an offset is possible only for a new group, at the first message that is left. */
+    /** Whether an offset is possible only for a group without one, at the first message that is left. */
     boolean isNewAt(final int queue, final long offset)
     {
-        return 0 == stored[queue] && offset > asked[queue];
+        return (0 == stored[queue] || history.mayForget(storedEras[queue])) && offset > asked[queue];
     }
 
     /** All commits of a member are stored. */
