@@ -174,6 +174,8 @@ public final class BrokerLog
      */
     public void onTakenBack(final long position, final long safePosition)
     {
+        // A backup has no reading of the monotonic clock, so a restore is like a boot.
+        lastBoot = "";
         checker.note(() -> broker + " is taken back from " + endPosition + " to " + position);
         for (final Stored record : records)
         {
