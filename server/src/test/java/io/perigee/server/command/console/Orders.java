@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class Orders
 {
-    static final Path SCHEMA = Path.of("src", "test", "resources", "orders.xml");
+    static final Path SCHEMA = Path.of(URI.create(Orders.class.getResource("/orders.xml").toString()));
     static final int SCHEMA_ID_OFFSET = 4;
     static final int LEGS_OFFSET = 21;
     static final int ACCOUNT_OFFSET = 29;
