@@ -49,7 +49,10 @@ class AwayBrokerTest extends AwayBrokerFixture
     @Test
     void shouldKeepTheQueuesOfKeysWhileTheBrokerIsDrained() throws Exception
     {
-        tool().wipeWritePermOfBroker(fixture.address(), SECOND);
+        try (Admin admin = fixture.client().admin(SECOND))
+        {
+            admin.drainBroker();
+        }
 
         assertKeysStayAndOtherSendsMove("cluster resume");
     }
@@ -112,7 +115,10 @@ class AwayBrokerTest extends AwayBrokerFixture
             assertEquals(ResultCode.SUCCESS, raw.call(send().with("n", SECOND)).code());
         }
 
-        assertEquals(1, tool().examineTopicStats(topic).getOffsetTable().get(queues.get(2)).getMaxOffset());
+        try (Admin admin = fixture.client().admin(SECOND))
+        {
+            assertEquals(1, admin.queueOffsets(topic, 0).maxOffset());
+        }
     }
 
     @Test
