@@ -241,7 +241,7 @@ public final class NameServer implements Agent
     private void onRegister(final InetSocketAddress sender, final DirectBuffer buffer, final int offset)
     {
         brokerRegister.wrapAndApplyHeader(buffer, offset, header);
-        BrokerRegisterDecoder.TopicsDecoder topics = brokerRegister.topics();
+        final BrokerRegisterDecoder.TopicsDecoder topics = brokerRegister.topics();
         while (topics.hasNext())
         {
             topics.next().skipTopicName();
@@ -293,15 +293,19 @@ public final class NameServer implements Agent
         }
 
         brokerRegister.sbeRewind();
-        topics = brokerRegister.topics();
-        final ErrorCode status = register(entry, sender, address, topics);
+        answer(entry, register(entry, sender, address, brokerRegister.topics()), stored, sender);
+    }
+
+    private void answer(
+        final BrokerEntry entry, final ErrorCode status, final List<Placement> stored, final InetSocketAddress sender)
+    {
         if (ErrorCode.LIMIT_REACHED == status)
         {
             // The broker pauses now, and the routes of the others must not wait for it.
             entry.onAllPlacements();
         }
         final long reachedLimit = ErrorCode.LIMIT_REACHED == status ? topicLimit : Limit.NONE;
-        final int length = reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
+        final int length = reply.registered(brokerRegister.correlationId(), status, reachedLimit, entry.topicCount(),
             completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs));
         send(sender, ErrorCode.OK == status ? exchangePlacements(entry, stored) : length);
         counters.onTableChanged(table);

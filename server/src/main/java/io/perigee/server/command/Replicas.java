@@ -150,10 +150,13 @@ final class Replicas
         }
         try (Admin admin = perigee.admin())
         {
-            brokerCounts.keySet().stream().filter((it) -> !it.startsWith("%") && brokerCounts.get(it) < names.size())
-                .forEach((topic) -> BrokerAdmins.brokers(admin, topic).stream().filter(BrokerInfo::isAway).forEach(
-                (broker) -> faults.add(broker.name() + ": its new log lacks a former topic. Run 'perigee topics " +
-                "create " + topic + " --queues " + broker.writeQueueCount() + "'.")));
+            brokerCounts.keySet().removeIf((topic) -> topic.startsWith("%") || brokerCounts.get(topic) == names.size());
+            for (final String topic : brokerCounts.keySet())
+            {
+                BrokerAdmins.brokers(admin, topic).stream().filter(BrokerInfo::isAway).forEach((broker) ->
+                    faults.add(broker.name() + ": its new log lacks a former topic. Run 'perigee topics create " +
+                    topic + " --queues " + broker.writeQueueCount() + "'."));
+            }
         }
         return faults;
     }
