@@ -131,6 +131,8 @@ class AwayBrokerTest extends AwayBrokerFixture
             Await.until(() ->
             {
                 // The route is partial for as long as the topic is new at one of two brokers.
+                admin.deleteTopic("new");
+                admin.createTopic("new", 1);
                 final CompletableFuture<Command> answer = CompletableFuture.supplyAsync(() -> raw.call(query));
                 while (null == answer.copy().completeOnTimeout(null, 500, TimeUnit.MILLISECONDS).join())
                 {
