@@ -6,6 +6,7 @@ import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -13,8 +14,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Rebuilds blocks of consume queues from the log: damaged and missing ones that an agent wants to read, and those after
- * them. All queues share a walk through the log; a queue that needs earlier records waits for the next walk. Owned by
- * housekeeping.
+ * them. All queues share a walk through the log; a queue that needs earlier records waits for the next walk. A walk
+ * passes a record that waits for a repair, so only the queues that lack entries there wait. Owned by housekeeping.
  */
 final class ConsumeQueueRebuild
 {
@@ -24,6 +25,8 @@ final class ConsumeQueueRebuild
 
     private final Long2ObjectHashMap<Run> waiting = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Run> walking = new Long2ObjectHashMap<>();
+    /** By queue, the first offset that cannot be rebuilt before the next result of a repair. */
+    private final Long2LongHashMap blocked = new Long2LongHashMap(Long.MAX_VALUE);
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private CommitLog log;
     private LogScanner scanner;
@@ -32,6 +35,8 @@ final class ConsumeQueueRebuild
     private long damagePosition;
     /** Position up to which the end of the damage was searched. */
     private long searchedPosition;
+    /** Start of the last damage of the walk that waits for a repair, or {@link #NO_DAMAGE}. */
+    private long repairPosition = NO_DAMAGE;
     private long rebuiltBlocks;
     private long completedRuns;
 
@@ -58,7 +63,7 @@ final class ConsumeQueueRebuild
     void add(final ConsumeQueue queue, final long queueOffset)
     {
         final long key = keyOf(queue.topicId(), queue.queueId());
-        if (null != log && !waiting.containsKey(key) && !walking.containsKey(key))
+        if (null != log && !waiting.containsKey(key) && !walking.containsKey(key) && queueOffset < blocked.get(key))
         {
             final Run run = new Run(queue, queueOffset);
             (walking.isEmpty() || run.position < scanner.cursor() ? waiting : walking).put(key, run);
@@ -71,6 +76,7 @@ final class ConsumeQueueRebuild
         final long key = keyOf(queue.topicId(), queue.queueId());
         waiting.remove(key);
         walking.remove(key);
+        blocked.remove(key);
     }
 
     /**
@@ -84,6 +90,12 @@ final class ConsumeQueueRebuild
         if (null != log && seenResultCount != log.repairs().resultCount())
         {
             seenResultCount = log.repairs().resultCount();
+            blocked.clear();
+            if (NO_DAMAGE != repairPosition)
+            {
+                // The walk may have passed the record of this result. The readers retry.
+                walking.clear();
+            }
             return 1;
         }
         if (null == log || walking.isEmpty() && waiting.isEmpty())
@@ -111,6 +123,7 @@ final class ConsumeQueueRebuild
             scanner.seek(walking.values().stream().mapToLong((run) -> run.position).min().orElseThrow());
             damagePosition = NO_DAMAGE;
             searchedPosition = NO_DAMAGE;
+            repairPosition = NO_DAMAGE;
         }
         // Since the last cycle, segments may have been removed, and a cut may have replaced what was read ahead.
         scanner.refresh();
@@ -144,13 +157,12 @@ final class ConsumeQueueRebuild
         {
             scanner.seek(scanner.position());
         }
-        else if (scanner.position() != searchedPosition && log.repairs().request(scanner.position()))
-        {
-            // The readers retry after the repair.
-            walking.clear();
-        }
         else
         {
+            if (scanner.position() != searchedPosition && log.repairs().request(scanner.position()))
+            {
+                repairPosition = scanner.position();
+            }
             damagePosition = scanner.position() == searchedPosition ? damagePosition : scanner.position();
             final long next = scanner.search(scanner.position() + RecordLayout.ALIGNMENT, limit);
             searchedPosition = LogScanner.NOT_FOUND == next ? limit : next;
@@ -217,6 +229,13 @@ final class ConsumeQueueRebuild
         /** The log has no record for entries before an offset: they have left it, or are lost in damage. */
         boolean skipTo(final long queueOffset)
         {
+            if (nextOffset < queueOffset && repairPosition >= position)
+            {
+                blocked.put(
+                    keyOf(queue.topicId(), queue.queueId()), nextOffset - nextOffset % ConsumeQueuePage.ENTRIES);
+                return true;
+            }
+
             boolean isDone = false;
             if (nextOffset < queueOffset && position < log.minPosition() && NO_DAMAGE == damagePosition)
             {
