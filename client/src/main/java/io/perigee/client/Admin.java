@@ -475,6 +475,12 @@ public interface Admin extends AutoCloseable
     void trimLog(long position);
 
     /**
+     * Let this one replica stop waiting for intact copies of the damaged records that it has reported with
+     * {@code RECORD_AWAITED}. Delayed messages and transactions among them are lost, unless a running replica has them.
+     */
+    void giveUpDamage();
+
+    /**
      * Set how many slaves must have a message before the master acknowledges it. The value applies until the master is
      * restarted.
      */

@@ -122,6 +122,12 @@ public final class BrokerMonitor
         return ctx.replica().isLogShort;
     }
 
+    /** Whether a damaged record waits for an absent replica, or for the restore of its file. */
+    public boolean awaitsRepair()
+    {
+        return ctx.replica().awaitsRepair;
+    }
+
     /** Whether messages are refused for lack of space, or soon will be. */
     public boolean isStorageFull()
     {

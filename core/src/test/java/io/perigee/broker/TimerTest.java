@@ -122,8 +122,16 @@ class TimerTest extends RetryFixture
         fixture.storage.flipBit(DATA.resolve("commitlog/" + PositionName.of(0)), position + 97, 0);
         fixture.storage.lose(TIMERS.resolve(fixture.storage.list(TIMERS).get(0)));
 
-        startAfterAnHour(700);
+        fixture.passStopped(HOUR_MS);
+        fixture.start();
+        passMs(3_000);
+        assertEquals(700, deliveredCount());
+        assertEquals(0, fixture.errors.stream().filter((error) -> error.getMessage().contains("lost")).count());
+        LogAccess.of(fixture.broker()).repairs().giveUp();
+        passMs(3_000);
 
+        assertEquals(700, deliveredCount());
+        assertEquals(0, fixture.broker().monitor().delayedMessages());
         assertTrue(fixture.errors.toString().contains("a delayed message may be lost"));
         fixture.errors.clear();
     }

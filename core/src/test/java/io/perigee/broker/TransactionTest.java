@@ -228,11 +228,16 @@ class TransactionTest
     }
 
     @Test
-    void shouldReportADamagedHalfMessage()
+    void shouldKeepADamagedHalfMessageUntilItIsGivenUp()
     {
         final long id = shop.open("rots");
         fill(100);
         fixture.storage.flipBit(Path.of("/data/commitlog/00000000000000000000"), shop.position + 100, 0);
+
+        assertEquals(ErrorCode.RECORD_AWAITED, shop.commit(id));
+        assertEquals(1, shop.list().size());
+        LogAccess.of(fixture.broker()).repairs().giveUp();
+        fill(1);
 
         assertEquals(ErrorCode.CORRUPT, shop.commit(id));
         assertEquals(List.of(), shop.list());

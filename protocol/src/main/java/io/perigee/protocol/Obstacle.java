@@ -22,9 +22,8 @@ public enum Obstacle
     SESSIONS_FULL("sessions full", "further clients would exceed perigee.broker.max.sessions",
         ErrorCode.TOO_MANY_SESSIONS),
     /** Sends continue. */
-    REPAIRING("repairing", "a damaged record waits for an intact copy; start the replica that the broker's log " +
-        "names, or give it up: restart a master with perigee.broker.slave.absence = 1s, or run " +
-        "'cluster remove-member' in a Raft group", ErrorCode.CORRUPT),
+    REPAIRING("repairing", "a damaged record waits for an intact copy; start the replica or restore the file that " +
+        "the broker's log names, or run 'broker give-up'", ErrorCode.RECORD_AWAITED),
     /** Sends continue. Never that of a mirror. */
     SHORT_LOG("short log", "the replica lacks old messages that its master or leader keeps; give it the same " +
         "retention, and start it with an empty directory", ErrorCode.OK),

@@ -21,6 +21,8 @@ public final class ReplicaAction
     public static final int TRIM = 6;
     /** Make a slave the master, even if it lacks old messages that its master has kept. */
     public static final int PROMOTE_WITH_LOSS = 7;
+    /** Let one replica stop waiting for intact copies of its damaged records. */
+    public static final int GIVE_UP_DAMAGE = 8;
 
     private ReplicaAction()
     {

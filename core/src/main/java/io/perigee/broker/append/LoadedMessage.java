@@ -63,6 +63,12 @@ public final class LoadedMessage
         return log.copy(position, part.capacity(), part, 0);
     }
 
+    /** The record of a waiting message is no longer needed, even if it is damaged. */
+    public void abandon(final long position)
+    {
+        loader.abandon(position);
+    }
+
     /** Let retention delete the segment of the last read. */
     public void release()
     {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reads old records for ingress and the sequencer, so that these find them in memory. It requests the repair of a
- * damaged record, and reports the loss of a waiting message. Runs on a thread that may wait for the disk.
+ * damaged record, and keeps a waiting message until it is given up. Runs on a thread that may wait for the disk.
  */
 public final class RecordLoader implements Duty
 {
@@ -27,10 +27,12 @@ public final class RecordLoader implements Duty
     public static final int LOADING = RecordWriter.STORAGE_FULL - 1;
     /** The record is damaged, and another replica may have it: ask again later. */
     public static final int REPAIRING = LOADING - 1;
-    /** The record was removed, or is damaged at every replica. */
+    /** The record was removed, or is damaged at every replica. That of a waiting message was also given up. */
     public static final int LOST = LOADING - 2;
     /** No committed record or entry starts at the position that a client has named. */
     public static final int NO_RECORD = LOADING - 3;
+    /** The record of a waiting message is damaged at every replica, and a backup may have it: ask again later. */
+    public static final int AWAITED = LOADING - 4;
 
     private static final int MAX_REQUESTS = 1024;
     private static final int LOADS_PER_CYCLE = 16;
@@ -65,6 +67,12 @@ public final class RecordLoader implements Duty
         clock = ctx.nanoClock();
         errorHandler = ctx.errorHandler();
         signals = ctx.signals();
+    }
+
+    /** Whether a result means that the record is damaged, and that an intact copy may come. */
+    public static boolean mayReturn(final int result)
+    {
+        return REPAIRING == result || AWAITED == result;
     }
 
     /** A reader for a feature of the sequencer. */
@@ -114,6 +122,11 @@ public final class RecordLoader implements Duty
         return "loader";
     }
 
+    void abandon(final long position)
+    {
+        log.repairs().release(position);
+    }
+
     /** The recent result for a position; without one the record is read. For the owner of the request. */
     int load(final RecordLoad load, final long position)
     {
@@ -152,12 +165,14 @@ public final class RecordLoader implements Duty
         final boolean isNamed = null == load.subject;
         load.resultCount = log.repairs().resultCount();
         final int length = isNamed ? repairing.readAround(load.position) : repairing.read(load.position);
-        if (RepairingReader.LOST == length && !isNamed)
+        final boolean isLost = RepairingReader.LOST == length && !isNamed;
+        final boolean isAwaited = isLost && log.repairs().awaitRestore(load.position);
+        if (isLost && !isAwaited)
         {
             errorHandler.onError(repairing.loss(load.subject.get() + " is lost", load.fix, load.position));
         }
-        final int result = length <= 0 ? (RepairingReader.REPAIRING == length ? REPAIRING : LOST) :
-            isNamed && isInsideMessage(load.position) ? NO_RECORD : LOADED;
+        final int failure = RepairingReader.REPAIRING == length ? REPAIRING : isAwaited ? AWAITED : LOST;
+        final int result = length <= 0 ? failure : isNamed && isInsideMessage(load.position) ? NO_RECORD : LOADED;
         load.endPosition =
             Math.max(load.position + 1, LOADED == result && isNamed ? readAhead(reader.endPosition()) : 0);
 

@@ -12,15 +12,20 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Repairs the damage that readers find in a running broker, one stretch at a time. It tries the other replicas in turn.
- * A record is lost once all of them have answered without it; an absent replica keeps the repair open. Runs on a thread
- * that may wait.
+ * A record is lost once all of them have answered without it; an absent replica keeps the repair open. A lost record
+ * of a waiting message is then <i>awaited</i>, because a backup may have it. An operator ends both waits by giving the
+ * record up. Runs on a thread that may wait.
  */
 public final class DamageRepairs implements LogRepairs, Duty
 {
@@ -32,10 +37,16 @@ public final class DamageRepairs implements LogRepairs, Duty
     private static final int BEHIND_ROUNDS = 3;
     /** Consecutive records that no replica has, which one round passes to repair the rest of their stretch. */
     private static final int MAX_PASSED = 16;
+    /** Further records wait too, and are listed once there is room. */
+    private static final int MAX_AWAITED = 64 * 1024;
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ManyToOneConcurrentArrayQueue<Long> requests = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
     /** Also those that are decided, until they may be tried again. */
     private final TreeMap<Long, Damage> damages = new TreeMap<>();
+    /** Any agent adds to them. The value is whether the wait was reported. */
+    private final ConcurrentSkipListMap<Long, Boolean> awaited = new ConcurrentSkipListMap<>();
+    private final GivenUpRecords givenUp;
     private final BrokerContext ctx;
     private final CommitLog log;
     private final RepairSources sources;
@@ -43,6 +54,10 @@ public final class DamageRepairs implements LogRepairs, Duty
     private volatile long[] lostPositions = {};
     private volatile long repairCount;
     private volatile long resultCount;
+    private volatile boolean isGiveUpDue;
+    /** When an awaited record was last read again, and its position. */
+    private long checkedNs;
+    private long checkedPosition = -1;
 
     /** Of the current round over the replicas; null between two. */
     private Damage damage;
@@ -65,6 +80,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         this.log = log;
         this.sources = sources;
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
+        givenUp = new GivenUpRecords(ctx.journal());
+        checkedNs = ctx.nanoClock().nanoTime();
     }
 
     @Override
@@ -76,6 +93,32 @@ public final class DamageRepairs implements LogRepairs, Duty
         }
         requests.offer(position);
         return !isLost(position);
+    }
+
+    @Override
+    public boolean awaitRestore(final long position)
+    {
+        final boolean isAwaited = !givenUp.contains(position);
+        if (isAwaited && awaited.size() < MAX_AWAITED)
+        {
+            awaited.putIfAbsent(position, false);
+        }
+        return isAwaited;
+    }
+
+    @Override
+    public void release(final long position)
+    {
+        if (!awaited.isEmpty())
+        {
+            awaited.remove(position);
+        }
+    }
+
+    @Override
+    public void giveUp()
+    {
+        isGiveUpDue = true;
     }
 
     @Override
@@ -97,6 +140,14 @@ public final class DamageRepairs implements LogRepairs, Duty
         {
             note(requests.poll(), nowNs);
         }
+        if (isGiveUpDue)
+        {
+            giveUpAwaited(nowNs);
+        }
+        if (nowNs - checkedNs >= CHECK_INTERVAL_NS)
+        {
+            checkAwaited(nowNs);
+        }
         if (null == damage)
         {
             return damages.isEmpty() ? 0 : beginRound(nowNs);
@@ -115,7 +166,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     @Override
     public long dueInNs(final long nowNs)
     {
-        return null == damage ? WaitPlan.FOREVER : WaitPlan.TICK_NS;
+        return null == damage && awaited.isEmpty() ? WaitPlan.FOREVER : WaitPlan.TICK_NS;
     }
 
     @Override
@@ -139,14 +190,114 @@ public final class DamageRepairs implements LogRepairs, Duty
         }
     }
 
+    private void giveUpAwaited(final long nowNs)
+    {
+        isGiveUpDue = false;
+        final List<Long> positions = new ArrayList<>(awaited.keySet());
+        damages.values().stream().filter(this::awaitsReplica).forEach((known) ->
+        {
+            positions.add(known.position);
+            known.dueNs = nowNs;
+        });
+        if (!positions.isEmpty())
+        {
+            givenUp.add(positions);
+            positions.forEach(awaited::remove);
+            resultCount++;
+            ctx.noticeHandler().accept("an operator has given up " + positions.size() + " damaged records");
+        }
+        publishWait();
+    }
+
+    /** Report the new waits, and read one record again. The segments take turns, because files are restored. */
+    private void checkAwaited(final long nowNs)
+    {
+        checkedNs = nowNs;
+        if (!awaited.isEmpty())
+        {
+            if (awaited.keySet().removeIf((each) -> each < log.minPosition() || givenUp.contains(each)))
+            {
+                resultCount++;
+            }
+            reportAwaited();
+
+            final Long next = awaited.ceilingKey(segmentStart(checkedPosition) + segmentLength());
+            final Long position = null == next ? awaited.ceilingKey(0L) : next;
+            checkedPosition = null == position ? -1 : position;
+            if (null != position && isDamaged(position))
+            {
+                request(position);
+            }
+            else if (null != position)
+            {
+                onRestored(position);
+            }
+        }
+        publishWait();
+    }
+
+    private void reportAwaited()
+    {
+        long reportedSegment = -1;
+        for (final long position : awaited.keySet())
+        {
+            if (awaited.replace(position, false, true) && reportedSegment != segmentStart(position))
+            {
+                reportedSegment = segmentStart(position);
+                try (LogReader reader = log.newReader())
+                {
+                    ctx.noticeHandler().accept("the record at position " + position + " in " +
+                        reader.fileName(position) + " is damaged, and no replica has it. A delayed message, a " +
+                        "transaction or a search waits for it, and retention may wait too: restore that file from a " +
+                        "backup, or " + giveUpCommand() + " (" + ErrorCode.RECORD_AWAITED.label() + ")");
+                }
+            }
+        }
+    }
+
+    /** All readers try again, and await the records of the segment that are still damaged. */
+    private void onRestored(final long position)
+    {
+        final long start = segmentStart(position);
+        awaited.subMap(start, start + segmentLength()).clear();
+        lostPositions = Arrays.stream(lostPositions).filter((lost) -> start != segmentStart(lost)).toArray();
+        repairCount++;
+        resultCount++;
+    }
+
+    private void publishWait()
+    {
+        ctx.replica().awaitsRepair =
+            !awaited.isEmpty() || !damages.isEmpty() && damages.values().stream().anyMatch(this::awaitsReplica);
+    }
+
+    private boolean awaitsReplica(final Damage known)
+    {
+        return known.isRequested && null != known.reportedState && !isLost(known.position);
+    }
+
+    private String giveUpCommand()
+    {
+        return "give the record up with 'perigee broker give-up " + ctx.get(BrokerContext.NAME) + "'";
+    }
+
+    private long segmentLength()
+    {
+        return ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+    }
+
+    private long segmentStart(final long position)
+    {
+        return position & -segmentLength();
+    }
+
     private int beginRound(final long nowNs)
     {
         final Map<Long, Damage> removed = damages.headMap(log.minPosition());
         resultCount += removed.size();
         removed.clear();
         damages.values().removeIf((known) -> !known.isRequested && nowNs - known.dueNs >= 0);
-        ctx.replica().awaitsRepair = damages.values().stream()
-            .anyMatch((known) -> known.isRequested && null != known.reportedState && !isLost(known.position));
+        publishWait();
         damage = damages.values().stream().filter((known) -> nowNs - known.dueNs >= 0)
             .min((one, other) -> Long.signum(one.dueNs - other.dueNs)).orElse(null);
         if (null == damage)
@@ -260,6 +411,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         final long start = damage.position;
         final long end = Math.max(endPosition, start + 1);
         damages.subMap(start + 1, end).clear();
+        awaited.subMap(start, end).clear();
         lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
         damage.isRequested = false;
         damage.dueNs = nowNs + timeoutNs;
@@ -275,7 +427,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         // Without a leader, a member does not serve all the records that it has.
         damage.answeredRounds = null != absent || ctx.positions().term().isFollowing() ? 0 : damage.answeredRounds + 1;
         final boolean wasLost = isLost(damage.position);
-        final boolean isLost = wasLost || null == absent && (!isAnyBehind || damage.answeredRounds >= BEHIND_ROUNDS);
+        final boolean isLost = wasLost || givenUp.contains(damage.position) ||
+            null == absent && (!isAnyBehind || damage.answeredRounds >= BEHIND_ROUNDS);
         if (isLost && !wasLost)
         {
             final int dropped = lostPositions.length < MAX_DAMAGES ? 0 : 1;
@@ -287,7 +440,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         }
         else if (!isLost && null != absent)
         {
-            report("its readers wait for " + absent + ", which may have it: " + sources.fix());
+            report("its readers wait for " + absent + ", which may have it: " + sources.fix() + ", or " +
+                giveUpCommand(), ErrorCode.RECORD_AWAITED);
         }
         damage.isRequested = !isLost;
         damage.dueNs = nowNs + (isLost ? MAX_TIMEOUTS : 1) * timeoutNs;
@@ -296,11 +450,16 @@ public final class DamageRepairs implements LogRepairs, Duty
 
     private void report(final String state)
     {
+        report(state, ErrorCode.CORRUPT);
+    }
+
+    private void report(final String state, final ErrorCode code)
+    {
         if (!state.equals(damage.reportedState))
         {
             damage.reportedState = state;
             ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state +
-                " (" + ErrorCode.CORRUPT.label() + ")");
+                " (" + code.label() + ")");
         }
     }
 
@@ -322,7 +481,7 @@ public final class DamageRepairs implements LogRepairs, Duty
             }
         }
 
-        return false;
+        return !awaited.isEmpty() && awaited.containsKey(position);
     }
 
     private static final class Damage

@@ -46,8 +46,7 @@ public final class RepairSources
             .map((id) -> byId.computeIfAbsent(id, (slaveId) -> new MasterLookup(ctx, slaveId))),
             (position) -> position < promotionPosition && ctx.nanoClock().nanoTime() - giveUpNs < 0 ?
             "the old master or one of its slaves" : null,
-            "start or upgrade that broker, and let it complete its copy of the log; the wait ends after " +
-            BrokerContext.SLAVE_ABSENCE + ", so to give that broker up, restart this one with that setting at 1s");
+            "start or upgrade that broker and let it complete its copy of the log");
     }
 
     /** The master, which queries all its replicas. While this slave does not follow it, the other slaves. */
@@ -56,13 +55,13 @@ public final class RepairSources
         final SourceLookup others = new MasterLookup(ctx, MasterLookup.OTHER_SLAVES);
         return new RepairSources(() -> false,
             () -> Stream.of(ctx.replica().peerCount > 0 ? new MasterLookup(ctx) : others),
-            (position) -> null, "start the master and its other slaves, or promote a slave");
+            (position) -> null, "start the master and its other slaves, promote a slave");
     }
 
     public static RepairSources ofMember(final BrokerContext ctx)
     {
         return new RepairSources(() -> false, () -> MemberLookup.ofEachOther(ctx), (position) -> null,
-            "start that member, or give it up with 'cluster remove-member'");
+            "start that member, remove it with 'cluster remove-member'");
     }
 
     /** Any agent. */

@@ -62,6 +62,7 @@ public enum RequestKind
     REPLICA_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
     REPLICA_CHANGE(ServedBy.NOT_FOLLOWERS, RequestRight.ADMIN, Quorum.NONE),
     LOG_TRIM(ServedBy.ALL, RequestRight.ADMIN, Quorum.NONE),
+    DAMAGE_GIVE_UP(ServedBy.ALL, RequestRight.ADMIN, Quorum.NONE),
     MEMBER_QUERY(ServedBy.NOT_SLAVES, RequestRight.MONITOR, Quorum.NONE),
     MEMBER_CHANGE(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.NONE),
 

@@ -16,6 +16,7 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -91,10 +92,20 @@ public final class OldRetryDrain implements Feature.Timed, WaitingSpace.Holder
 
         int count = 0;
         int length = 0;
-        while (!taken.isEmpty() && length < COPY_LENGTH && isAppended(taken.peek().message, taken.peek().load))
+        for (final Iterator<Taken> each = taken.iterator(); each.hasNext() && length < COPY_LENGTH;)
         {
-            length += taken.remove().message.lengthBytes();
-            count++;
+            final Taken next = each.next();
+            if (isAppended(next.message, next.load))
+            {
+                each.remove();
+                length += next.message.lengthBytes();
+                count++;
+            }
+            else if (RecordLoader.AWAITED != stored.prefetch(next.load, next.message.position()))
+            {
+                // Later retries overtake only one that waits for a restore.
+                break;
+            }
         }
         stored.release();
 

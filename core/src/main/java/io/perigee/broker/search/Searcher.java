@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.session.Rights;
 import io.perigee.broker.state.PlainMessages;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -67,6 +68,7 @@ public final class Searcher implements Duty
     private final Position durable;
     private final AtomicCounter remadeFiles;
     private final EpochClock epochClock;
+    private final ReplicaState replica;
     private final TimeSearch byTime = new TimeSearch();
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private SearchRequest search;
@@ -105,6 +107,7 @@ public final class Searcher implements Duty
         this.durable = ctx.positions().durable();
         this.remadeFiles = ctx.counters().remadeIndexFiles();
         this.epochClock = ctx.epochClock();
+        this.replica = ctx.replica();
     }
 
     @Override
@@ -308,6 +311,10 @@ public final class Searcher implements Duty
         {
             return answer(lookup.isDamaged() ? ErrorCode.INDEX_NOT_READY : ErrorCode.CORRUPT);
         }
+        if (lookup.hasGap())
+        {
+            return answer(ErrorCode.RECORD_AWAITED);
+        }
 
         search.isCut = lookup.isCut();
         for (int i = 0; i < lookup.count(); i++)
@@ -436,7 +443,8 @@ public final class Searcher implements Duty
         if (ConsumeQueue.NOT_READY == readResult || ConsumeQueue.FOUND == readResult && !entry.isLost() &&
             RepairingReader.LOST != repairing.read(entry.recordPosition()) && !reader.isRecordValid())
         {
-            return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
+            final boolean isAwaited = SearchRequest.KIND_BACKLOG == search.kind && replica.awaitsRepair;
+            return nowNs - deadlineNs >= 0 && answer(isAwaited ? ErrorCode.RECORD_AWAITED : ErrorCode.INDEX_NOT_READY);
         }
         return SearchRequest.KIND_TIME == search.kind ? passLost(queueOffset) : answer(ErrorCode.CORRUPT);
     }

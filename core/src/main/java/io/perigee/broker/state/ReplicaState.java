@@ -61,7 +61,7 @@ public final class ReplicaState
     /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
     public volatile int obstacles;
 
-    /** Whether a damaged record is neither repaired nor lost after a first attempt. The agent of the repairs. */
+    /** Whether a damaged record waits for an absent replica or for a restore. The agent of the repairs. */
     public volatile boolean awaitsRepair;
     public final ReplicaDisks followerDisks = new ReplicaDisks();
     /** Those of mirrors, too. */

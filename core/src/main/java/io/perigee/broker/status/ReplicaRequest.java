@@ -50,6 +50,7 @@ public final class ReplicaRequest extends Request
         {
             case ReplicaAction.QUERY -> RequestKind.REPLICA_QUERY;
             case ReplicaAction.TRIM -> RequestKind.LOG_TRIM;
+            case ReplicaAction.GIVE_UP_DAMAGE -> RequestKind.DAMAGE_GIVE_UP;
             default -> RequestKind.REPLICA_CHANGE;
         };
     }
@@ -62,6 +63,7 @@ public final class ReplicaRequest extends Request
             case ReplicaAction.PROMOTE -> "promote";
             case ReplicaAction.PROMOTE_WITH_LOSS -> "promote, accepting a loss";
             case ReplicaAction.TRIM -> "trim before position " + trimPosition;
+            case ReplicaAction.GIVE_UP_DAMAGE -> "give up the damaged records";
             default -> "required slaves " + requiredSlaves;
         };
     }
@@ -77,6 +79,11 @@ public final class ReplicaRequest extends Request
         if (ReplicaAction.TRIM == action)
         {
             log.retention().trim(trimPosition);
+            return true;
+        }
+        if (ReplicaAction.GIVE_UP_DAMAGE == action)
+        {
+            log.repairs().giveUp();
             return true;
         }
         if (ReplicaAction.REQUIRE_SLAVES == action && Server.MASTER == server &&

@@ -5,6 +5,7 @@ import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogScanner;
 import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +28,7 @@ final class TimerScanner
     private final RepairingReader repairing;
     private final ErrorHandler errorHandler;
     private final RecordView record = new RecordView();
-    private final UnsafeBuffer header = new UnsafeBuffer(new byte[Integer.BYTES]);
+    private final UnsafeBuffer header = new UnsafeBuffer(new byte[RecordLayout.HEADER_LENGTH]);
     private long cursor;
     private long endPosition;
     private long stepEndPosition;
@@ -74,7 +75,8 @@ final class TimerScanner
                     return true;
                 }
             }
-            else if (RepairingReader.REPAIRING == length)
+            else if (RepairingReader.REPAIRING == length ||
+                RepairingReader.LOST == length && !isOfQueue(position) && log.repairs().awaitRestore(position))
             {
                 awaitsRepair = true;
                 return false;
@@ -121,9 +123,7 @@ final class TimerScanner
     {
         final long position = cursor;
         cursor = skip(position);
-        // If the length in its header leads to the next record, the damage is a single record.
-        final boolean isOtherRecord = TimerRecords.RECALL_LENGTH != cursor - position &&
-            reader.copy(position, header.capacity(), header, 0) && RecordLayout.length(header, 0) == cursor - position;
+        final boolean isOtherRecord = TimerRecords.RECALL_LENGTH != cursor - position && isSingle(position, cursor);
         hiddenPosition = isOtherRecord ? 0 : cursor;
     }
 
@@ -174,6 +174,28 @@ final class TimerScanner
     private long skip(final long position)
     {
         hasSkipped = true;
+        return endOfDamage(position);
+    }
+
+    /**
+     * Whether the damage is one record of a queue, so that no timer waits for it. Two fields must agree: a timer has
+     * another type, and its due time is far greater than a queue offset at that position can be.
+     */
+    private boolean isOfQueue(final long position)
+    {
+        return isSingle(position, endOfDamage(position)) && RecordType.isOfQueues(RecordLayout.type(header, 0)) &&
+            Long.compareUnsigned(RecordLayout.queueOffset(header, 0), position / RecordLayout.ALIGNMENT) < 0;
+    }
+
+    /** Read a damaged header. If its length leads to the next record, the damage is a single record. */
+    private boolean isSingle(final long position, final long nextPosition)
+    {
+        return reader.copy(position, header.capacity(), header, 0) &&
+            RecordLayout.length(header, 0) == nextPosition - position;
+    }
+
+    private long endOfDamage(final long position)
+    {
         final long found = log.newScanner().search(position + RecordLayout.ALIGNMENT, endPosition);
         return LogScanner.NOT_FOUND == found ? endPosition : found;
     }

@@ -73,7 +73,7 @@ final class TransactionEndRequest extends TransactionRequest
         final long nowMs = transactions.schedule.nowMs();
         final long result = TransactionOutcome.COMMITTED == wanted ?
             transactions.records.commit(open) : transactions.records.rollBack(open);
-        if (RecordWriter.STORAGE_FULL == result || RecordLoader.REPAIRING == result)
+        if (RecordWriter.STORAGE_FULL == result || result < 0 && RecordLoader.mayReturn((int)result))
         {
             transactions.schedule.onRefusedEnd(open, nowMs);
         }

@@ -70,7 +70,7 @@ abstract class TransactionRequest extends Request
     /** Answer after a result of the {@link TransactionWriter}. The client waits for the disk, not the ring. */
     final boolean finishAppend(final Transaction open, final long result)
     {
-        return result > 0 ? finishEnded(open) :
+        return result > 0 ? finishEnded(open) : RecordLoader.AWAITED == result ? finish(ErrorCode.RECORD_AWAITED) :
             RecordLoader.LOADING == result || RecordLoader.REPAIRING == result ?
             finish(ErrorCode.TRANSACTION_LOADING) : refuseAppend(result);
     }

@@ -62,6 +62,7 @@ final class TransactionWriter
 
     long rollBack(final Transaction open)
     {
+        message.abandon(open.position);
         return end(open, TransactionOutcome.ROLLED_BACK);
     }
 

@@ -1,7 +1,11 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.journal.replica.StoredRole;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
 import org.junit.jupiter.api.Test;
@@ -47,11 +51,36 @@ class PromotedRepairTest extends WaitingFixture
         promoteWithDamage(position);
 
         awaitNotice(other, "the old master");
-        awaitNotice(other, "restart this one with that setting at 1s");
+        awaitNotice(other, "perigee broker give-up");
         assertEquals(List.of(Obstacle.REPAIRING), client.admin().describeReplica().obstacles());
         assertEquals(List.of(), other.context().obstacles());
         expect("next");
         awaitNotice(other, "no other replica has it");
+        awaitNotice(other, "restore that file");
+        giveUp();
+        assertEquals(List.of(), client.admin().describeReplica().obstacles());
+    }
+
+    @Test
+    void shouldServeOtherQueuesAndEndTheWaitForTheOldMasterWithOneCommand()
+    {
+        start(false);
+        final long position = send("lost", 0);
+        send("next", 0);
+        promoteWithDamage(position);
+        restartWithoutQueues();
+
+        final Subscriber fillers =
+            client.addSubscriber(new Subscription().topic(BrokerSwarm.topicName(0)).allQueues().fromEarliest());
+        set.await(() -> poll(fillers) && 24 == bodies.size(), "an intact topic waits");
+        final int topicId = client.admin().describeTopic(TOPIC).topicId();
+        assertEquals(ErrorCode.RECORD_AWAITED,
+            assertThrows(PerigeeException.class, () -> client.admin().backlog(topicId, 0, 0)).code());
+
+        client.admin().giveUpDamage();
+        expectAfterLost("next");
+        restartWithoutQueues();
+        expectAfterLost("next");
         assertEquals(List.of(), client.admin().describeReplica().obstacles());
     }
 
@@ -93,6 +122,14 @@ class PromotedRepairTest extends WaitingFixture
 
         assertTrue(refusal.getCause().getMessage().contains("the promotion is cancelled"));
         assertEquals(StoredRole.State.SLAVE, StoredRole.read(other.context().journal()).state());
+    }
+
+    private void restartWithoutQueues()
+    {
+        ReplicationFixture.stop(other);
+        lose(other, "consumequeue");
+        other.isHeld = false;
+        set.await(other::isReady, "the master does not start");
     }
 
     /** Without snapshots a start needs the whole log. */

@@ -133,6 +133,7 @@ class RepairTest extends WaitingFixture
 
         set.pass(3 * SECOND_NS);
         expectAfterLost("plain", "delayed");
+        giveUp();
         assertTrue(errors.toString().contains("may be lost: the record at position " + delayed), errors::toString);
     }
 

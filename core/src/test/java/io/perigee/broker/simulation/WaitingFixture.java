@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
@@ -118,6 +119,18 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
     void awaitNotice(final SimulatedReplica replica, final String text)
     {
         set.await(() -> replica.notices.toString().contains(text), "there is no report");
+    }
+
+    /** As {@code broker give-up} does, once the wait is reported. */
+    void giveUp()
+    {
+        set.await(() -> set.replicas.stream().anyMatch((replica) -> replica.isReady() &&
+            replica.context().replica().awaitsRepair), "no record is awaited");
+        set.pass(2 * SECOND_NS);
+        client.admin().giveUpDamage();
+        set.replicas.stream().filter(SimulatedReplica::isReady)
+            .forEach((replica) -> LogAccess.of(replica.broker()).repairs().giveUp());
+        set.pass(2 * SECOND_NS);
     }
 
     /** Recall the message that was sent last, and return the position of the recall. */

@@ -211,6 +211,12 @@ public final class KeyIndex implements AutoCloseable
         return run.gapPosition >= 0 && log.repairs().request(run.gapPosition);
     }
 
+    /** Whether the records that a run lacks may still come from a backup, because they were not given up. */
+    boolean awaitsRestore(final KeyIndexRun run)
+    {
+        return log.repairs().awaitRestore(run.gapPosition);
+    }
+
     /** The last run that starts before a position, or null. */
     KeyIndexRun runBefore(final long position)
     {
@@ -342,6 +348,8 @@ public final class KeyIndex implements AutoCloseable
         if (null != sorted)
         {
             sorted.gapPosition = unwritten.gapPosition;
+            sorted.gapFromMs = unwritten.gapFromMs;
+            sorted.gapToMs = unwritten.gapToMs;
             runs.set(runs.indexOf(unwritten), sorted);
             final boolean isOversized = !isSmall(unwritten.entries().length) && isSmall(2 * unwritten.entryCount);
             spareEntries = isOversized ? null : unwritten.entries();
@@ -474,7 +482,7 @@ public final class KeyIndex implements AutoCloseable
         {
             damagedStretches++;
             log.repairs().request(position);
-            memory.gapPosition = memory.gapPosition < 0 ? position : memory.gapPosition;
+            memory.addGap(position);
         }
         final long end = Math.min(limit, position + BYTES_PER_CYCLE / RecordLayout.ALIGNMENT);
         long next = position + RecordLayout.ALIGNMENT;

@@ -18,6 +18,9 @@ abstract class KeyIndexRun
     int lastRecordCrc;
     /** Start of the first damage that was left out, -1 if there is none. */
     long gapPosition = -1;
+    /** Store times of the messages before the first and after the last such damage, as far as the run has them. */
+    long gapFromMs;
+    long gapToMs;
 
     KeyIndexRun(final long beginPosition)
     {
@@ -31,6 +34,12 @@ abstract class KeyIndexRun
      * @return the entry, {@link KeyIndexEntry#NONE} or {@link #DAMAGED}.
      */
     abstract long floor(long hash, long bound);
+
+    /** Whether damage that was left out may have been stored in a window of time. */
+    boolean hasGapIn(final long fromMs, final long toMs)
+    {
+        return gapPosition >= 0 && gapFromMs <= toMs && gapToMs >= fromMs;
+    }
 
     /** Whether a message in it was stored in a window of time, both ends included. */
     boolean overlaps(final long fromMs, final long toMs)

@@ -41,6 +41,7 @@ public final class KeyLookup
     private boolean isCut;
     private boolean isDamaged;
     private boolean hasLost;
+    private boolean hasGap;
 
     KeyLookup(final KeyIndex index, final MessageReader reader, final RepairingReader repairing)
     {
@@ -88,6 +89,7 @@ public final class KeyLookup
         isCut = false;
         isDamaged = false;
         hasLost = false;
+        hasGap = false;
         before = Long.MAX_VALUE;
         indexedPosition = index.indexedPosition();
         return this;
@@ -116,6 +118,7 @@ public final class KeyLookup
             {
                 return true;
             }
+            hasGap = hasGap || run.hasGapIn(fromMs, toMs) && index.awaitsRestore(run);
             final long entry = run.overlaps(fromMs, toMs) ? run.floor(hash, bound(run)) : KeyIndexEntry.NONE;
             if (KeyIndexRun.DAMAGED == entry)
             {
@@ -187,6 +190,12 @@ public final class KeyLookup
     public boolean hasLost()
     {
         return hasLost;
+    }
+
+    /** Whether the search has passed damage that the index has left out, and that may have a message of the key. */
+    public boolean hasGap()
+    {
+        return hasGap && (0 == count || MessageKeys.KIND_UNIQUE_ID != kind);
     }
 
     /** The largest entry of the key before the last result. */

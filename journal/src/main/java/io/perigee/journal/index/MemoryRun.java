@@ -37,8 +37,19 @@ final class MemoryRun extends KeyIndexRun
     {
         lastRecordPosition = position;
         lastRecordCrc = crc;
+        gapToMs = Long.MAX_VALUE == gapToMs ? storeTimestampMs : gapToMs;
         firstStoreTimestampMs = Math.min(firstStoreTimestampMs, storeTimestampMs);
         lastStoreTimestampMs = Math.max(lastStoreTimestampMs, storeTimestampMs);
+    }
+
+    void addGap(final long position)
+    {
+        if (gapPosition < 0)
+        {
+            gapPosition = position;
+            gapFromMs = lastStoreTimestampMs;
+        }
+        gapToMs = Long.MAX_VALUE;
     }
 
     void addEntry(final long entry)

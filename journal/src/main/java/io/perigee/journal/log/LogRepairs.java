@@ -13,13 +13,33 @@ public interface LogRepairs
      */
     boolean request(long position);
 
+    /**
+     * Keep waiting for a record that no replica has, because a backup may have it. The wait is reported.
+     *
+     * @return false if an operator has given the record up.
+     */
+    default boolean awaitRestore(final long position)
+    {
+        return false;
+    }
+
+    /** End the wait for the restore of a record that is no longer needed. */
+    default void release(final long position)
+    {
+    }
+
+    /** Give up the records that wait for a restore or for an absent replica now. */
+    default void giveUp()
+    {
+    }
+
     /** Rises after each repair. Data that was derived from a damaged part of the log is rebuilt then. */
     default long repairCount()
     {
         return 0;
     }
 
-    /** Rises after each repair, and when a record is found lost. Waiting readers try again then. */
+    /** Rises after each repair, and when a record is found lost or given up. Waiting readers try again then. */
     default long resultCount()
     {
         return 0;

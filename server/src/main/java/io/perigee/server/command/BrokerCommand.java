@@ -198,6 +198,23 @@ final class BrokerCommand implements Callable<Integer>
         }
     }
 
+    @Command(name = "give-up", description = "Stop waiting for intact copies of the damaged records of a broker.")
+    int giveUp(
+        @Mixin final ClientOptions client,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String brokerName)
+    {
+        try (PerigeeClient perigee = client.connect())
+        {
+            final Map<BrokerInfo, Boolean> waits = new Replicas(perigee).giveUpDamage(brokerName);
+            final Table table = new Table("BROKER", "ID", "ADDRESS", "STATE");
+            waits.forEach((replica, wasWaiting) -> table.row(brokerName, Replicas.id(replica),
+                ClusterTable.address(replica), null == wasWaiting ? "silent" : wasWaiting ? "given up" : "no wait"));
+            terminal.out().println(table.text(client.isJson()));
+
+            return waits.containsValue(null) ? ExitCode.PARTIAL : ExitCode.OK;
+        }
+    }
+
     /** A number alone is refused, because bytes are hardly meant. */
     private static long keptLength(final String text)
     {

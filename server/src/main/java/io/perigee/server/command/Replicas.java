@@ -283,6 +283,28 @@ final class Replicas
         return positions;
     }
 
+    /** @return whether each replica was waiting for a damaged record; null for one that does not answer. */
+    Map<BrokerInfo, Boolean> giveUpDamage(final String name)
+    {
+        checkName(name);
+        final Map<BrokerInfo, Admin.Replica> states = describe(name);
+        checkNoneRefused();
+
+        final Map<BrokerInfo, Boolean> waits = new LinkedHashMap<>();
+        states.forEach((replica, state) ->
+        {
+            waits.put(replica, null == state ? null : state.obstacles().contains(Obstacle.REPAIRING));
+            if (null != state)
+            {
+                try (Admin admin = perigee.admin(replica))
+                {
+                    admin.giveUpDamage();
+                }
+            }
+        });
+        return waits;
+    }
+
     /** As {@code cluster} shows it. */
     static int id(final BrokerInfo replica)
     {

@@ -53,6 +53,8 @@ public record BrokerMetrics(
             .value(null == monitor.staleReason() ? 0 : 1);
         out.metric("perigee_replica_short_log", "1 while this replica lacks old messages that its leader keeps.")
             .series().value(monitor.isLogShort() ? 1 : 0);
+        out.metric("perigee_record_awaited", "1 while a damaged record waits for an intact copy.").series()
+            .value(monitor.awaitsRepair() ? 1 : 0);
         out.metric("perigee_term", "Term of the broker; it rises with each start or election.").series()
             .value(broker.term());
         out.metric("perigee_record_version", "Version of the records in the log.").series()

@@ -134,6 +134,7 @@ class VerbAccessSystemTest implements TransactionListener
         access check            | reader read orders                    | mighty    | admin
         access apply            | POLICY                                | mighty    | admin
         broker promote          | b0                                    | reader    | admin | MASTER_ALIVE
+        broker give-up          | b0                                    | mighty    | admin
         broker trim             | b0 --keep 1g                          | mighty    | admin
         broker require          | b0 --slaves 1                         | mighty    | admin
         """.lines().map(Row::parse).toList();

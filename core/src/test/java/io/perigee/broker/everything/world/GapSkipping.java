@@ -1,9 +1,11 @@
 package io.perigee.broker.everything.world;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.client.Admin;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
@@ -42,7 +44,23 @@ public final class GapSkipping
             world.operator.attempt(log.broker, (admin) -> admin.listWaitingQueues().stream()
             .filter((wait) -> !wait.group().isEmpty()).forEach((wait) -> skip(admin, log, wait))));
 
+        giveUpDamage();
         return skipCount > countBefore;
+    }
+
+    /** As {@code broker give-up} does, but never while a replica that may have a record is absent. */
+    private void giveUpDamage()
+    {
+        if (world.cluster.set.replicas.stream().allMatch(SimulatedReplica::isReady))
+        {
+            world.cluster.set.replicas.stream()
+                .filter((replica) -> !replica.lostPositions.isEmpty() && replica.context().replica().awaitsRepair)
+                .forEach((replica) ->
+                {
+                    LogAccess.of(replica.broker()).repairs().giveUp();
+                    skipCount++;
+                });
+        }
     }
 
     /** End also the waits that hold up no message yet. */

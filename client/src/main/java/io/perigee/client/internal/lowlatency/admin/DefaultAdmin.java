@@ -381,6 +381,13 @@ public final class DefaultAdmin implements Admin
     }
 
     @Override
+    public void giveUpDamage()
+    {
+        checkWhole("");
+        calls.get(ReplicaCalls.replica(ReplicaAction.GIVE_UP_DAMAGE, 0, 0), "", NEEDS_ADMIN);
+    }
+
+    @Override
     public void requireSlaves(final int count)
     {
         calls.get(ReplicaCalls.replica(ReplicaAction.REQUIRE_SLAVES, count), count + " slaves", NEEDS_ADMIN);
