@@ -37,7 +37,7 @@ groups:
           (up{job="perigee"} == 1 unless on (instance) perigee_healthy)
           or (perigee_security_mode{mode!="off"} unless on (instance) perigee_credentials_expiry_time_seconds)
           or (perigee_term unless (perigee_leader and perigee_disk_free_bytes and perigee_disk_size_bytes > 0
-            and perigee_disk_full and perigee_replica_short_log
+            and perigee_disk_full and perigee_replica_short_log and perigee_record_awaited
             and perigee_log_segments_removed_early_total and perigee_errors_total
             and perigee_corrupt_records_total and perigee_repaired_records_total
             and perigee_reader_waiting and perigee_reader_skipped_messages_total
@@ -94,6 +94,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} lacks old messages of its leader. Its server.log names the fix."}
+      - alert: PerigeeRecordAwaited
+        expr: perigee_record_awaited > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} waits for a damaged record. Its server.log names the fix."}
       - alert: PerigeeRemovedEarly
         expr: |
           increase(perigee_log_segments_removed_early_total[1d]) > 0

@@ -986,7 +986,7 @@
   <sbe:message name="ReplicaRequest" id="86" description="Queries or changes the role of a broker, on the request lane; answered by ReplicaReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="action" id="3" type="int32" description="0 query, 1 promote, 2 set the required slaves, 6 trim the log, 7 promote despite a short log"/>
+    <field name="action" id="3" type="int32" description="0 query, 1 promote, 2 set the required slaves, 6 trim the log, 7 promote despite a short log, 8 give up damaged records"/>
     <field name="requiredSlaves" id="4" type="int32"/>
     <field name="trimPosition" id="5" type="int64" description="Before which the segments are removed"/>
   </sbe:message>

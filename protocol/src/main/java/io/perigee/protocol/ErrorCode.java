@@ -353,6 +353,9 @@ public enum ErrorCode
     /** The same after a restore, a promotion, a power loss or the deletion of a topic. */
     WAITS_AFTER_LOSS(2122, "a queue waits, because the broker no longer has messages that were not read",
         "To give them up, run 'perigee groups skip'."),
+    /** It holds up the readers of its queue, a search, a delayed message or a transaction. */
+    RECORD_AWAITED(2123, "a damaged record waits for an intact copy",
+        "Start the replica or restore the file that the broker's log names, or run 'perigee broker give-up NAME'."),
     /** The broker keeps the transaction, and goes on checking it. */
     TRANSACTION_OVERDUE(2130, "a transaction stays open, because no producer has decided it",
         "Start a producer that can decide it, or run 'perigee transactions commit --group GROUP' or its rollback."),

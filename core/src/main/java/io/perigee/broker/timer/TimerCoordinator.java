@@ -413,7 +413,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     {
         final int result = queue.mayLackRecall(first) ?
             RecordLoader.REPAIRING : records.read(load, first.position(), queue.isPrefetched(first));
-        if (RecordLoader.REPAIRING == result)
+        if (RecordLoader.mayReturn(result))
         {
             return mayOvertake() && drop(first, null);
         }
