@@ -162,6 +162,10 @@ public enum ErrorCode
     /** Other write queues, or another broker, would give the keys of last values other queues. */
     KEYS_WOULD_MOVE(1055, "keys would move to other queues, and the old ones would keep outdated last values",
         "Publish the values to a new topic. Or add --force, and then publish all values again."),
+    /** A gateway has dropped a one-way send that waited for its broker, or had no room to wait. */
+    ONE_WAY_LOST(1060, "a one-way send is lost",
+        "Start or resume the broker, or free its disk. If it never returns, run 'perigee cluster remove NAME'. " +
+        "Use acknowledged sends for messages that must arrive."),
 
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
