@@ -1,7 +1,6 @@
 package io.perigee.broker.state;
 
 import io.perigee.journal.JournalContext;
-import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.HintFile;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * The file {@code DIR/clock}, which carries {@link ReplicaState#timerBaseMs} over a restart within one boot of the
- * host. Part of housekeeping.
+ * The file {@code DIR/clock}, which carries {@link ReplicaState#timerBaseMs} over a restart or a restore within one
+ * boot of the host. Part of housekeeping.
  * <pre>
  *   0  id of the boot  i64
  *   8  base, in ms     i64
@@ -20,8 +19,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 public final class TimerBaseFile
 {
-    /** "PGCL" in the order of the bytes. */
-    private static final int MAGIC = 0x4C43_4750;
     private static final int BASE_OFFSET = 8;
     /** The base of a follower varies with the delay of its leader's frames. */
     private static final long MIN_CHANGE_MS = 10;
@@ -38,8 +35,7 @@ public final class TimerBaseFile
     public TimerBaseFile(final JournalContext journal, final long bootId, final ReplicaState replica)
     {
         this.replica = replica;
-        file = new HintFile(
-            journal.storageIo(), journal.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.CLOCK_FILE), MAGIC);
+        file = HintFile.clock(journal.storageIo(), journal.get(JournalContext.DIRECTORY));
         buffer.putLong(0, bootId, LITTLE_ENDIAN);
 
         final DirectBuffer stored = file.read();

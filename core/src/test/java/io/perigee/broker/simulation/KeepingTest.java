@@ -9,15 +9,20 @@ import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.sim.server.SimulatedServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -76,6 +81,26 @@ class KeepingTest extends WaitingFixture
         final long laterNs = sendDelayed();
         expect("delayed", "delayed");
         assertEquals(laterNs, set.simulation.nowNs(), SECOND_NS / 2.0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, -57})
+    void shouldKeepADelayAcrossARestoreWithAWrongClock(final long years)
+    {
+        start(false);
+        configure((ctx) -> ctx.epochClock(() -> wallMs() + clockErrorMs));
+        final long dueNs = sendDelayed();
+        set.pass(5 * SECOND_NS);
+        kill(other);
+        final Path backup = Path.of("/sim/backup");
+        final SimulatedStorageIo source = writer.storage.copy();
+        assertTrue(new JournalBackup(source, SimulatedServer.DIRECTORY, backup, InspectionListener.NONE).run()
+            .verification().isWhole());
+
+        clockErrorMs = years * YEAR_MS;
+        writer.die(false, 0);
+        writer.storage = source.copyDirectory(backup, SimulatedServer.DIRECTORY);
+        assertDueAt(dueNs);
     }
 
     @Test

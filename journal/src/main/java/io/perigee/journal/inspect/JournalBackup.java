@@ -10,11 +10,13 @@ import io.perigee.journal.log.RetentionFile;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.HintFile;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
+import org.agrona.DirectBuffer;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -103,9 +105,23 @@ public final class JournalBackup
             return new BackupReport(firstPosition, copiedPosition, copiedPosition - firstPosition, new JournalReport(
                 0, 0, new LogReport(firstPosition, firstPosition, copiedPosition, 0, 0, 0, 0, 0), List.of(), false));
         }
+        copyClock();
         storageIo.forceDirectory(target);
         writeCheckpoint(endPosition, newestSnapshot(endPosition));
         return verify(endPosition);
+    }
+
+    /** With this file a restore within the same boot of the host needs no wall clock for its delays. */
+    private void copyClock()
+    {
+        try (HintFile source = HintFile.clock(storageIo, from); HintFile copy = HintFile.clock(storageIo, to))
+        {
+            final DirectBuffer payload = source.read();
+            if (null != payload)
+            {
+                copy.tryWriteBoth(payload, payload.capacity());
+            }
+        }
     }
 
     /** Copy the readable snapshots. The copied log will reach past all of them. */

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 public final class HintFile implements AutoCloseable
 {
     private static final int VERSION = 1;
+    /** "PGCL" in the order of the bytes. */
+    private static final int CLOCK_MAGIC = 0x4C43_4750;
 
     private final StorageIo storageIo;
     private final Path path;
@@ -24,6 +26,12 @@ public final class HintFile implements AutoCloseable
         this.storageIo = storageIo;
         this.path = path;
         this.magic = magic;
+    }
+
+    /** The {@link DirectoryLayout#CLOCK_FILE} of a data directory. */
+    public static HintFile clock(final StorageIo storageIo, final Path directory)
+    {
+        return new HintFile(storageIo, directory.resolve(DirectoryLayout.CLOCK_FILE), CLOCK_MAGIC);
     }
 
     /** The last payload; null if the file is missing or damaged. */
