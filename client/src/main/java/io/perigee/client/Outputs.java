@@ -11,7 +11,8 @@ public interface Outputs
 {
     /**
      * The service's deterministic clock: the highest store timestamp among its input messages so far, in milliseconds
-     * since the epoch. It goes back only at the command of an operator, after the broker's clock was ahead.
+     * since the epoch. While a timer waits, it ignores steps of the broker's clock. Afterwards it follows that clock
+     * again, and goes back if it is more than 10 s ahead of it.
      */
     long timeMs();
 

@@ -28,6 +28,16 @@ public interface Feature
     {
     }
 
+    /** How far a feature has stored a change of the clock. A later constant overrides an earlier one. */
+    enum ClockResult
+    {
+        STORED,
+        /** Not yet, but no message can be appended either. Requests continue. */
+        DEFERRED,
+        /** Not yet, and all other records must wait. */
+        BLOCKED
+    }
+
     /** A feature that also appends without a request, while the broker leads. */
     interface Timed extends Feature
     {
@@ -38,6 +48,15 @@ public interface Feature
         /** Called in every duty cycle of a follower, which may lead at any time. */
         default void standBy()
         {
+        }
+
+        /**
+         * A term has begun, or the wall clock has stepped. Called before any message bears the new time, until all
+         * features have stored the change.
+         */
+        default ClockResult onNewClock()
+        {
+            return ClockResult.STORED;
         }
 
         /** Called in every duty cycle. */

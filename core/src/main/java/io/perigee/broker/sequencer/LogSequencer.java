@@ -81,6 +81,7 @@ public final class LogSequencer
     private Leadership leadership;
     private boolean hasTermRecord;
     private boolean isRaised;
+    private boolean isClockStored;
 
     public LogSequencer(
         final BrokerContext ctx,
@@ -200,6 +201,7 @@ public final class LogSequencer
         term = positions.term();
         hasTermRecord = false;
         isRaised = false;
+        isClockStored = false;
         writer.term(term.number());
     }
 
@@ -242,10 +244,10 @@ public final class LogSequencer
 
         Invariant.check(isLeading() && term.hasBegun(), "a leader serves from its first records to its term's end");
         Invariant.checkEqual(writer.term(), term.number(), "new records bear the term of their leader");
-        writer.readClock();
-        if (writer.clock().hasStepped(nowNs) && isBetweenEvents())
+        if (!tryReadClock(nowNs))
         {
-            writer.clock().tryAppend(termBody);
+            publish();
+            return 0;
         }
         // While too few slaves are available, stored messages are not delivered. New messages are refused once these
         // undelivered messages fill half of the in-memory buffer of the newest records (the tail window).
@@ -371,6 +373,38 @@ public final class LogSequencer
         writer.readClock();
         chain.takeBack();
         flush();
+    }
+
+    /** Take the store time of a duty cycle. Returns false while the records of a new clock must be appended first. */
+    private boolean tryReadClock(final long nowNs)
+    {
+        writer.readClock();
+        if (writer.clock().hasStepped(nowNs))
+        {
+            isClockStored = false;
+            if (isBetweenEvents())
+            {
+                writer.clock().tryAppend(termBody);
+            }
+            else
+            {
+                writer.continueStoreTime();
+            }
+        }
+        if (isClockStored || !isBetweenEvents())
+        {
+            return true;
+        }
+
+        Feature.ClockResult worst = Feature.ClockResult.STORED;
+        for (final Feature.Timed feature : timed)
+        {
+            final Feature.ClockResult result = feature.onNewClock();
+            worst = result.compareTo(worst) > 0 ? result : worst;
+        }
+        isClockStored = Feature.ClockResult.STORED == worst;
+
+        return Feature.ClockResult.BLOCKED != worst;
     }
 
     private boolean isLeading()

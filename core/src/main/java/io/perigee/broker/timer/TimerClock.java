@@ -13,9 +13,10 @@ import java.util.function.LongSupplier;
  * The time of the timers: the wall clock, plus an offset that cancels its steps. The log holds the offset, so the time
  * continues in the next term. A term starts from the first of these sources that exists:
  * <ol>
- * <li>The wall clock itself, if no timer waits.
+ * <li>The wall clock itself, if no timer waits and the log has no service, whose timers the broker cannot see.
  * <li>The monotonic clock, if this replica has led or followed in this boot: {@link ReplicaState#timerBaseMs}.
- * <li>The wall clock with the offset of the log, unless that is more than ten years past the log's last time.
+ * <li>The wall clock with the offset of the log, unless that is more than ten years past the last time of a log in
+ *     which a timer waits.
  * <li>The last time that the log shows. The time never starts before it.
  * </ol>
  * Part of the sequencer.
@@ -48,11 +49,11 @@ final class TimerClock
         signals = ctx.signals();
     }
 
-    /** Choose the time of a term. May be repeated before the term's first timer. */
-    void begin(final TimerTable table)
+    /** Choose the time of a term. */
+    void begin(final TimerTable table, final boolean hasServices)
     {
         skewMs = readSkewMs();
-        offsetMs = Math.max(table.isEmpty() ? 0 : continuedOffsetMs(table), table.timeMs - wallMs);
+        offsetMs = Math.max(table.isEmpty() && !hasServices ? 0 : continuedOffsetMs(table), table.timeMs - wallMs);
         timeMs = wallMs + offsetMs;
         replica.timerBaseMs = skewMs + offsetMs;
         if (!table.isEmpty() && offsetMs != table.clockOffsetMs)
@@ -100,7 +101,8 @@ final class TimerClock
     {
         if (ReplicaState.NO_BASE == replica.timerBaseMs)
         {
-            return wallMs + table.clockOffsetMs - table.timeMs > MAX_DOWNTIME_MS ? Long.MIN_VALUE : table.clockOffsetMs;
+            final long downtimeMs = table.isEmpty() ? 0 : wallMs + table.clockOffsetMs - table.timeMs;
+            return downtimeMs > MAX_DOWNTIME_MS ? Long.MIN_VALUE : table.clockOffsetMs;
         }
 
         final long measuredMs = replica.timerBaseMs - skewMs;

@@ -42,6 +42,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     private final BrokerPositions positions;
     private final List<Long> levelsNs;
     private final TimerClock clock;
+    private final StepTicks ticks;
     private final TimerWriter records;
     private final TimerQueue queue;
     private final TimerMover mover;
@@ -55,8 +56,6 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     private long countedRecalls;
     /** The topics that those recalls are limited to, or {@link TimerRecords#ANY_TOPIC}. */
     private final IntHashSet recalledTopics = new IntHashSet();
-    /** Whether the time of the term is published, so that it is stored before the first timer arrives. */
-    private boolean hasTime;
     private boolean hasBegun;
     private boolean hasTimers;
     private long nextNs;
@@ -82,7 +81,8 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         positions = ctx.positions();
         levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
         clock = new TimerClock(ctx);
-        records = new TimerWriter(writer, recordLoader.newMessage(), clock);
+        ticks = new StepTicks(writer, topics, clock);
+        records = new TimerWriter(writer, recordLoader.newMessage(), clock, ticks);
         queue = new TimerQueue(loader, log);
         recalls = new Recalls(this, clock, table.recalled, topics, writer,
             new RecallLoader(ctx, log, recordLoader, table, loader.lookup), recordLoader.newMessage());
@@ -106,10 +106,26 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         return true;
     }
 
+    /** No message arrives before the table is complete, or while the disk is full. */
+    @Override
+    public ClockResult onNewClock()
+    {
+        if (!isTableComplete())
+        {
+            return ClockResult.DEFERRED;
+        }
+
+        return switch (admit())
+        {
+            case 0 -> ClockResult.STORED;
+            case RecordWriter.NOT_READY -> ClockResult.BLOCKED;
+            default -> ClockResult.DEFERRED;
+        };
+    }
+
     @Override
     public void endTerm()
     {
-        hasTime = false;
         hasBegun = false;
         hasTimers = false;
         queue.clear();
@@ -246,7 +262,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     @Override
     public boolean isDue(final long nowNs)
     {
-        return (hasTimers || !table.isEmpty()) && nowNs - nextNs >= 0 || !hasTime && isTableComplete();
+        return (hasTimers || !table.isEmpty()) && nowNs - nextNs >= 0 || !hasBegun && isTableComplete();
     }
 
     /** Whether a timer may be due before the end of a sleep of the thread. */
@@ -284,11 +300,6 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     public int perform(final long nowNs)
     {
         table.usage.appendChanged(writer);
-        if (!hasTime && isTableComplete())
-        {
-            hasTime = true;
-            clock.begin(table);
-        }
         if (!isDue(nowNs) || !writer.hasWindow())
         {
             return 0;
@@ -302,6 +313,13 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
 
         // Otherwise a store time could precede the due time.
         writer.readClock();
+        if (writer.clock().hasStepped(nowNs))
+        {
+            // The next duty cycle stores that step first.
+            writer.continueStoreTime();
+            return 0;
+        }
+
         final long endPosition = writer.appendPosition() + LENGTH_PER_CYCLE;
         int count = 0;
         while (count < TIMERS_PER_CYCLE && writer.appendPosition() < endPosition && writer.hasWindow() &&
@@ -325,8 +343,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
                 return RecordWriter.NOT_READY;
             }
             hasBegun = true;
-            hasTime = true;
-            clock.begin(table);
+            clock.begin(table, ticks.hasServices());
             records.begin(table);
             beginAtCursor(!table.isEmpty());
         }

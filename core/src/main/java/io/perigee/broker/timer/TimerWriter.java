@@ -32,14 +32,16 @@ final class TimerWriter
     private final RecordFields fields = new RecordFields();
     private final RecordFields recall = new RecordFields();
     private final TimerClock clock;
+    private final StepTicks ticks;
     private final UnsafeBuffer mark = new UnsafeBuffer(new byte[TimerRecords.MARK_LENGTH]);
     private long clockOffsetMs;
 
-    TimerWriter(final RecordWriter writer, final LoadedMessage stored, final TimerClock clock)
+    TimerWriter(final RecordWriter writer, final LoadedMessage stored, final TimerClock clock, final StepTicks ticks)
     {
         this.writer = writer;
         this.stored = stored;
         this.clock = clock;
+        this.ticks = ticks;
     }
 
     void begin(final TimerTable table)
@@ -82,7 +84,13 @@ final class TimerWriter
     /** Store the offset of the clock if it has changed. All results are those of the {@link RecordWriter}. */
     long markClock()
     {
-        return clockOffsetMs == clock.offsetMs() ? 0 : mark(cursor.dueMs, cursor.order, movedPosition, 0, 0, 0);
+        if (clockOffsetMs == clock.offsetMs())
+        {
+            return 0;
+        }
+
+        final int result = ticks.append(clockOffsetMs);
+        return result < 0 ? result : mark(cursor.dueMs, cursor.order, movedPosition, 0, 0, 0);
     }
 
     /** Store that the timers before a position have copies. */

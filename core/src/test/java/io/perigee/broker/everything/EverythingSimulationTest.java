@@ -11,6 +11,8 @@ import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.sim.Seeds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,21 @@ class EverythingSimulationTest
         final Plan plan = Plan.draw(3, Plan.parse("THREE_BROKERS,NEW_GROUP,CLOCK_STEP,ASYNC"), true);
 
         assertDoesNotThrow(new EverythingRun(plan, null)::run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "ONE_BROKER,SERVICE,WRONG_CLOCK", "SLAVES,SERVICE,CLOCK_STEP,CRASH", "RAFT,SERVICE,WRONG_CLOCK,HAND_OVER"})
+    void shouldKeepTheTimersOfAServiceWhenClocksStep(final String parts)
+    {
+        assertDoesNotThrow(new EverythingRun(Plan.draw(1, Plan.parse(parts), true), null)::run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {552, 735, 815})
+    void shouldKeepDelaysAfterARestoreWithASteppedClock(final long seed)
+    {
+        assertDoesNotThrow(new EverythingRun(Plan.draw(seed, List.of(), false), null)::run);
     }
 
     /** A full disk removes the messages after the start from a follower, at which the new consumer searches. */

@@ -37,10 +37,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Services at a lone broker. An instance is frozen while it is not in {@link #running}. */
@@ -130,38 +132,108 @@ class ServiceTest extends ClientFixture
         assertTrue(waitedMs >= 3_000 && waitedMs < 3_100, waitedMs + " ms");
     }
 
-    @Test
-    void shouldReportATimeThatIsAheadUntilAnOperatorResetsIt()
+    @ParameterizedTest
+    @CsvSource({
+        "2270592000000, running", "-1700000000000, running", "2000, running", "-5000, running",
+        "2270592000000, stopped", "-1700000000000, stopped", "2270592000000, restart", "-1700000000000, restart"})
+    void shouldKeepTheDelayOfATimerWhenTheClockSteps(final long stepMs, final String kind)
     {
         broker.restart((ctx) -> ctx.epochClock(brokerClock));
-        final ServiceInstance first = start(new CountingService());
-        visitTheFuture(DAYS.toMillis(72 * 365), "wake");
-        passMs(15_000, this::poll);
-        assertEquals(ErrorCode.SERVICE_TIME_AHEAD, first.fault());
+        final ServiceInstance first = start(new DeadlineService());
+        final long dueNs = simulation.nowNs() + SECONDS.toNanos(3);
+        apply("wake");
+        passMs(500, this::poll);
+        if ("stopped".equals(kind))
+        {
+            first.close();
+        }
 
-        broker.store(NAMES.ticks(), message(0, "reset-time"));
-        passMs(2_500, this::poll);
-        assertEquals(ErrorCode.OK, first.fault());
-        assertEquals(List.of(), fills());
-        passMs(1_000, this::poll);
-        assertEquals(List.of("1time"), fills());
+        if ("restart".equals(kind))
+        {
+            broker.restart((ctx) -> ctx.epochClock(() -> brokerClock.time() + stepMs));
+        }
+        else
+        {
+            brokerClock.stepEpochMs(stepMs);
+        }
+        broker.store(0, "quiet");
+        if ("stopped".equals(kind))
+        {
+            start(new DeadlineService());
+        }
 
-        first.close();
-        runAndApply(new CountingService(), "a");
-        assertEquals(List.of("1time", "2a"), fills());
+        assertDeadlineAt(dueNs, 200);
+        assertEquals(ErrorCode.OK, running.get(running.size() - 1).fault());
     }
 
     @Test
-    void shouldEndTheFaultWhenTheClockHasCaughtUp()
+    void shouldNotShortenATimerWhileStoreTimesStandStill()
     {
         broker.restart((ctx) -> ctx.epochClock(brokerClock));
-        final ServiceInstance instance = start(new CountingService());
-        visitTheFuture(20_000, "a");
-        apply("b");
-        assertEquals(ErrorCode.SERVICE_TIME_AHEAD, instance.fault());
+        start(new DeadlineService());
+        final long dueNs = simulation.nowNs() + SECONDS.toNanos(3);
+        apply("wake");
+        brokerClock.stepEpochMs(-1_500);
+        apply("quiet");
+        brokerClock.stepEpochMs(1_500);
+        apply("quiet");
 
-        passMs(25_000, this::poll);
-        assertEquals(ErrorCode.OK, instance.fault());
+        assertDeadlineAt(dueNs, 1_700);
+    }
+
+    @Test
+    void shouldContinueATimerFromTheFutureAndThenFollowTheClock()
+    {
+        context.set(ClientContext.SERVICE_SNAPSHOT_INTERVAL, MILLISECONDS.toNanos(200));
+        broker.restart((ctx) -> ctx.epochClock(brokerClock));
+        final ServiceInstance first = start(new DeadlineService());
+        final long dueNs = simulation.nowNs() + SECONDS.toNanos(3);
+        visitTheFuture(DAYS.toMillis(72 * 365), "wake");
+        apply("quiet");
+        awaitSnapshot(first);
+        first.close();
+        final DeadlineService second = new DeadlineService();
+        start(second);
+        assertDeadlineAt(dueNs, 400);
+
+        apply("quiet");
+        assertEquals(brokerClock.time(), second.timeMs, 100);
+        assertNull(replay(new DeadlineService()).difference());
+    }
+
+    @Test
+    void shouldTakeTheClockAtTheCommandOfAnOperator()
+    {
+        broker.restart((ctx) -> ctx.epochClock(brokerClock));
+        final DeadlineService service = new DeadlineService();
+        start(service);
+        apply("wake");
+        brokerClock.stepEpochMs(DAYS.toMillis(1));
+        broker.store(NAMES.ticks(), message(0, "reset-time"));
+        passMs(2_500, this::poll);
+        apply("quiet");
+        assertEquals(brokerClock.time(), service.timeMs, 100);
+        assertEquals(List.of(), fills());
+
+        passMs(700, this::poll);
+        assertEquals(List.of("2deadline"), fills());
+    }
+
+    @Test
+    void shouldContinueATimerAfterAStepBackThatNoClockHasMeasured()
+    {
+        start(new DeadlineService());
+        final long dueNs = simulation.nowNs() + SECONDS.toNanos(3);
+        apply("wake");
+        broker.restart((ctx) ->
+        {
+            broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.CLOCK_FILE)).toList()
+                .forEach(broker.disk::delete);
+            ctx.epochClock(() -> brokerClock.time() - DAYS.toMillis(365));
+        });
+
+        // No input shows how much of the delay had passed, so the timer waits for all of it again.
+        assertDeadlineAt(dueNs, 4_000);
     }
 
     @Test
@@ -824,6 +896,14 @@ class ServiceTest extends ClientFixture
     private ServiceReplay replay(final Service build)
     {
         return ServiceReplay.of(other, NAMES.service(), inputs(), build);
+    }
+
+    private void assertDeadlineAt(final long dueNs, final long maxLateMs)
+    {
+        await(() -> !fills().isEmpty());
+        final long lateMs = NANOSECONDS.toMillis(simulation.nowNs() - dueNs);
+        assertTrue(lateMs >= -1 && lateMs < maxLateMs, lateMs + " ms late");
+        assertTrue(fills().get(0).endsWith("deadline"), fills().toString());
     }
 
     private void visitTheFuture(final long stepMs, final String input)

@@ -105,12 +105,6 @@ class TemporaryRefusalsTest extends ClientFixture
 
         cause.end.accept(this);
         await(() -> publisher.offer(bytes("c"), 0, 1) > 0);
-        if (Cause.CLOCK == cause)
-        {
-            // The input "b" was stored two days ahead.
-            await(() -> haveFault(ErrorCode.SERVICE_TIME_AHEAD));
-            broker.store("counter%ticks", new OutgoingMessage().queueId(0).body(bytes("reset-time"), 0, 10));
-        }
         await(() -> 3 == inQueue.size() && 3 == inLog.size() && areHealthy() && processor.isConnected());
         passMs(100, this::poll);
         assertEquals(List.of("1a", "2b", "3c"), inQueue);

@@ -72,6 +72,12 @@ public final class BrokerLog
         clockErrorMs += Math.abs(stepMs);
     }
 
+    /** A timer that a service has set for an input is due now. */
+    public void onServiceTimer(final RecordView input, final long delayMs)
+    {
+        checkDelay(checker.sends.identify(input), delayMs);
+    }
+
     public void onTopic(final int topicId, final String name, final long position)
     {
         topics.put(topicId, new StoredTopic(this, name, position));
@@ -174,8 +180,6 @@ public final class BrokerLog
      */
     public void onTakenBack(final long position, final long safePosition)
     {
-        // A backup has no reading of the monotonic clock, so a restore is like a boot.
-        lastBoot = "";
         checker.note(() -> broker + " is taken back from " + endPosition + " to " + position);
         for (final Stored record : records)
         {
@@ -240,9 +244,13 @@ public final class BrokerLog
         checker.require(0 == sent.recallPosition, Verdict.UNWANTED, () -> "recalled: " + sent);
         checker.require(!sent.isTransactional || Boolean.TRUE.equals(sent.isCommitted),
             Verdict.UNWANTED, () -> "not committed: " + sent);
+        checkDelay(sent, sent.delayMs);
+    }
 
-        // A wrong clock counts only where no monotonic clock covers the whole delay.
-        final long earlyMs = sent.sentMs + sent.delayMs - checker.nowMs();
+    /** A wrong clock counts only where no monotonic clock covers the whole delay. */
+    private void checkDelay(final Sent sent, final long delayMs)
+    {
+        final long earlyMs = sent.sentMs + delayMs - checker.nowMs();
         checker.require(earlyMs <= bootErrorsMs.tailMap(sent.sentMs).values().stream().reduce(ROUNDING_MS, Long::sum),
             Verdict.EARLY, () -> "by " + earlyMs + " ms: " + sent);
     }

@@ -11,6 +11,7 @@ import io.perigee.client.Service;
 import io.perigee.client.StoredMessage;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ServiceNames;
+import io.perigee.protocol.StepTick;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,19 +23,20 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Runs the service over the committed log, without faults. Each stored output must be the next one of that run. */
 final class ServiceHistory implements BrokerLog.Tap, Outputs
 {
+    private static final long MAX_LEAD_MS = 10_000;
+
     final ServiceNames names;
     final String inputs;
     final String outputs;
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> expected = new ArrayList<>();
-    private final TreeSet<Long> timers = new TreeSet<>();
+    private final List<Timer> timers = new ArrayList<>();
     private final Checker checker;
     private final BrokerLog log;
     /** Of the first snapshot; null without one. */
@@ -43,6 +45,15 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     private int storedCount;
     private int inputTopicId;
     private long timeMs;
+    /** Of the time against the store times. */
+    private long offsetMs;
+    private long stepKey;
+    private long stepMs;
+    private RecordView input;
+
+    private record Timer(long dueMs, long delayMs, RecordView input)
+    {
+    }
 
     private record Entry(String topic, RecordView message, long position)
     {
@@ -172,7 +183,7 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
     @Override
     public void wakeAt(final long dueMs)
     {
-        timers.add(Math.max(dueMs, timeMs + 1));
+        timers.add(new Timer(Math.max(dueMs, timeMs + 1), dueMs - timeMs, input));
     }
 
     @Override
@@ -188,11 +199,9 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
         return storedCount < expected.size() ? Optional.of(outputs + " lacks output " + storedCount) : Optional.empty();
     }
 
-    /** After a step back of the broker's clock, timers wait until it has caught up. */
     boolean isComplete()
     {
-        return null != start && storedCount == expected.size() &&
-            (timers.isEmpty() || entries.get(entries.size() - 1).message.storeTimestampMs() < timeMs);
+        return null != start && storedCount == expected.size() && timers.isEmpty();
     }
 
     /** The position from which the newest snapshot needs the log; -1 without a snapshot. */
@@ -228,6 +237,8 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
         timers.clear();
         storedCount = 0;
         timeMs = 0;
+        offsetMs = 0;
+        stepMs = 0;
         start = entries.stream().filter((entry) -> names.progress().equals(entry.topic)).findFirst()
             .map((entry) -> Bookmark.decode(entry.message.buffer(), entry.message.bodyOffset())).orElse(null);
         if (null != start)
@@ -252,15 +263,42 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
         }
         else if (inputTopicId == message.topicId() || names.ticks().equals(entry.topic))
         {
-            timeMs = Math.max(timeMs, message.storeTimestampMs());
-            if (timers.removeIf((dueMs) -> dueMs <= timeMs))
+            advance(message);
+            timers.stream().filter((timer) -> timer.dueMs <= timeMs)
+                .forEach((timer) -> log.onServiceTimer(timer.input, timer.delayMs));
+            if (timers.removeIf((timer) -> timer.dueMs <= timeMs))
             {
                 model.onTime(timeMs, this);
             }
             if (inputTopicId == message.topicId())
             {
+                input = message;
                 model.onMessage(message, this);
             }
         }
+    }
+
+    private void advance(final RecordView message)
+    {
+        final DirectBuffer body = message.buffer();
+        final long storedMs = message.storeTimestampMs();
+        final boolean isTick = inputTopicId != message.topicId();
+        if (isTick && StepTick.isStep(body, message.bodyOffset(), message.bodyLength()))
+        {
+            final long replacedMs = stepKey == StepTick.key(body, message.bodyOffset()) ? stepMs : 0;
+            stepKey = StepTick.key(body, message.bodyOffset());
+            stepMs = StepTick.stepMs(body, message.bodyOffset());
+            offsetMs += replacedMs - stepMs;
+        }
+        else if (isTick && 1 == body.getByte(message.bodyOffset()))
+        {
+            offsetMs = Math.max(offsetMs, timeMs - storedMs);
+        }
+        if (timers.isEmpty() && 0 != offsetMs)
+        {
+            offsetMs = 0;
+            timeMs = timeMs - storedMs > MAX_LEAD_MS ? storedMs : timeMs;
+        }
+        timeMs = Math.max(timeMs, storedMs + offsetMs);
     }
 }

@@ -213,7 +213,8 @@ public final class ArchiveReplay
         {
             Deadline deadline = null;
             long seenPosition = subscriber.bookmarkPosition();
-            while (0 == subscriber.poll(this, 1))
+            original = null;
+            while (0 == subscriber.poll(this, 1) || null == original)
             {
                 if (Long.MAX_VALUE == endPosition ? 0 == subscriber.lagBytes() : seenPosition >= endPosition)
                 {
@@ -236,7 +237,8 @@ public final class ArchiveReplay
             original = OriginMark.original(copy);
             topic = subscriber.topic(copy.topicId());
             position = copy.position();
-            if (null == original)
+            // The archive's own broker stores the steps of its clock among the copies of the ticks.
+            if (null == original && !ServiceClock.isStep(copy))
             {
                 throw setup.failure(ErrorCode.CONFIGURATION_INVALID, "has a message at offset " + copy.queueOffset() +
                     " of " + topic + " that 'perigee relay --archive' has not copied", null);

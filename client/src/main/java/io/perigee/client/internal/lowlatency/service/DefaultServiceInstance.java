@@ -156,8 +156,7 @@ public final class DefaultServiceInstance implements ServiceInstance
         {
             return publisher.fault();
         }
-        final ErrorCode kept = snapshots.isExpired() ? ErrorCode.SNAPSHOT_MISSING : presence.connection().refusal();
-        return ErrorCode.OK == kept && replica.state().isTimeAhead() ? ErrorCode.SERVICE_TIME_AHEAD : kept;
+        return snapshots.isExpired() ? ErrorCode.SNAPSHOT_MISSING : presence.connection().refusal();
     }
 
     @Override
@@ -252,11 +251,6 @@ public final class DefaultServiceInstance implements ServiceInstance
         if (null != snapshots && snapshots.isExpired())
         {
             parts.add("retention has passed its newest snapshot, so keep this instance running");
-        }
-        if (replica.state().isTimeAhead())
-        {
-            parts.add("its time is " + MILLISECONDS.toSeconds(replica.state().leadMs()) + " s ahead, and its ticks " +
-                "are in " + setup.names().ticks());
         }
         return String.join("; ", parts);
     }
@@ -378,7 +372,7 @@ public final class DefaultServiceInstance implements ServiceInstance
     private int standBy(final long nowNs)
     {
         sender = new OutputSender(setup.context(), publisher, replica);
-        ticks = new Ticks(setup.context(), publisher, replica.state(), nowNs);
+        ticks = new Ticks(setup, publisher, replica.state().clock(), nowNs);
         presence = new Presence(setup, replica.broker, nowNs);
         snapshots = new Snapshots(setup, publisher, replica, presence.connection(), nowNs);
         replica.tickHandler(ticks);

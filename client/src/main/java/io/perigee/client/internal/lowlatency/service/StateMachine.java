@@ -15,25 +15,19 @@ import java.io.DataOutputStream;
  * The deterministic part of an instance: the application's service with its time, timers and outputs. Its snapshot, in
  * the encoding of {@link DataOutputStream}:
  * <pre>
- *   position i64, time i64, number of outputs i64, their hash i64, number of timers i32, each i64; the service's state
+ *   position i64, time i64, number of outputs i64, their hash i64, the {@link ServiceClock}; the service's state
  * </pre>
  */
 final class StateMachine implements Outputs
 {
     /** Of the buffered outputs of one input. */
     private static final int MAX_OUTPUTS_LENGTH = 16 * 1024 * 1024;
-    /** The body of a tick that sets the time back to its store time. Each timer keeps its remaining delay. */
-    private static final String RESET_TIME = "reset-time";
-    /** The clocks of two replicas may differ by less, which a failover shows as a step back. */
-    private static final long MAX_LEAD_MS = 10_000;
 
-    private final Timers timers = new Timers();
+    private final ServiceClock clock = new ServiceClock();
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private final ServiceSetup setup;
     private OutputBuffer outputs = new OutputBuffer(0, 0);
     private long position;
-    private long timeMs;
-    private long leadMs;
     private long firstAddress;
     private String inputTopic;
     private boolean isApplying;
@@ -47,7 +41,7 @@ final class StateMachine implements Outputs
     @Override
     public long timeMs()
     {
-        return timeMs;
+        return clock.timeMs();
     }
 
     @Override
@@ -83,7 +77,7 @@ final class StateMachine implements Outputs
     public void wakeAt(final long dueMs)
     {
         checkApplying();
-        timers.add(Math.max(dueMs, timeMs + 1));
+        clock.wakeAt(dueMs);
     }
 
     /**
@@ -100,23 +94,16 @@ final class StateMachine implements Outputs
 
         final long positionBefore = position;
         position = input.position();
-        if (null == topic && input.storeTimestampMs() < timeMs && isReset(input))
-        {
-            timers.advance(timeMs - input.storeTimestampMs());
-            timeMs = input.storeTimestampMs();
-        }
-        timeMs = Math.max(timeMs, input.storeTimestampMs());
-        leadMs = timeMs - input.storeTimestampMs();
         firstAddress = outputs.tail();
         final int topicCount = outputs.topics().size();
         inputTopic = null;
         isApplying = true;
         try
         {
-            if (timers.removeDue(timeMs))
+            if (clock.advance(input, null == topic))
             {
                 setup.guard().beginCallback("onTime", input.topicId(), input.queueId(), input.queueOffset());
-                setup.service().onTime(timeMs, this);
+                setup.service().onTime(clock.timeMs(), this);
             }
             if (null != topic)
             {
@@ -150,20 +137,9 @@ final class StateMachine implements Outputs
         return position;
     }
 
-    /** How far the time is ahead of the store time of the last input. */
-    long leadMs()
+    ServiceClock clock()
     {
-        return leadMs;
-    }
-
-    boolean isTimeAhead()
-    {
-        return leadMs > MAX_LEAD_MS;
-    }
-
-    long nextTimerMs()
-    {
-        return timers.nextMs();
+        return clock;
     }
 
     OutputBuffer outputs()
@@ -177,10 +153,10 @@ final class StateMachine implements Outputs
         try (DataOutputStream out = new DataOutputStream(bytes))
         {
             out.writeLong(position);
-            out.writeLong(timeMs);
+            out.writeLong(clock.timeMs());
             out.writeLong(outputs.addedCount());
             out.writeLong(outputs.lastHash());
-            timers.save(out);
+            clock.save(out);
             setup.guard().beginCallback("save");
             setup.service().save(bytes);
             setup.guard().endCallback();
@@ -201,9 +177,9 @@ final class StateMachine implements Outputs
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot, 0, length)))
         {
             position = in.readLong();
-            timeMs = in.readLong();
+            final long timeMs = in.readLong();
             outputs = new OutputBuffer(in.readLong(), in.readLong());
-            timers.load(in);
+            clock.load(timeMs, in);
             setup.guard().beginCallback("load");
             setup.service().load(in);
             setup.guard().endCallback();
@@ -214,12 +190,6 @@ final class StateMachine implements Outputs
             throw setup.failure(
                 ErrorCode.SERVICE_FAILED, "cannot load the snapshot of position " + position + ": " + ex, ex);
         }
-    }
-
-    private static boolean isReset(final RecordView tick)
-    {
-        return RESET_TIME.length() == tick.bodyLength() &&
-            RESET_TIME.equals(tick.buffer().getStringWithoutLengthAscii(tick.bodyOffset(), tick.bodyLength()));
     }
 
     private void checkApplying()

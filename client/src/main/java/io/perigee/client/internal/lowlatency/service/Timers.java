@@ -2,7 +2,6 @@ package io.perigee.client.internal.lowlatency.service;
 
 import org.agrona.collections.LongHashSet;
 
-import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
@@ -74,14 +73,6 @@ final class Timers
         for (int i = 0; i < count; i++)
         {
             out.writeLong(heap[i]);
-        }
-    }
-
-    void load(final DataInput in) throws IOException
-    {
-        for (int i = in.readInt(); i > 0; i--)
-        {
-            add(in.readLong());
         }
     }
 
