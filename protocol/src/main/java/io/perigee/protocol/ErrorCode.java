@@ -296,9 +296,6 @@ public enum ErrorCode
     /** A progress message has an unknown format, or does not continue the one before. */
     PROGRESS_INVALID(2063, "a progress message of the service cannot be used",
         "Upgrade this client to the version of the other instances, and let no other client write to its topics."),
-    /** The clock of the broker has stepped back, and the time of a service does not follow unless it is told to. */
-    SERVICE_TIME_AHEAD(2064, "the time of the service stands still, because it is ahead of the broker's clock",
-        "Wait until the clock has caught up. If the clock is right, run 'perigee pub SERVICE%ticks reset-time'."),
     /** The target has no bookmark, or one for other topics. */
     RELAY_RESET_NEEDED(2070, "the relay cannot continue without skipping or repeating messages",
         "Choose where it continues: run its command once with --reset. See docs/reference/relay.md."),
