@@ -14,6 +14,8 @@ public final class CommittedOffset
     private int committedEpoch;
     private long committedOffset = Group.NO_OFFSET;
 
+    /** The store time of its first record; 0 if it came from a snapshot, which does not have that time. */
+    long sinceMs;
     /** The sequencer only. */
     final ConsumptionRate rate = new ConsumptionRate();
     /** The member that reads the queue for the group; null if none has asked in this term. The sequencer only. */
@@ -108,6 +110,13 @@ public final class CommittedOffset
             committedOffset = newQueueOffset;
             moveTo(epoch, newQueueOffset);
         }
+    }
+
+    /** The same for a record of the log, which has a store time. */
+    void apply(final int epoch, final long newQueueOffset, final long storeTimestampMs)
+    {
+        sinceMs = isCommitted() ? sinceMs : storeTimestampMs;
+        apply(epoch, newQueueOffset);
     }
 
     /** Return to the offset of the last committed record. */

@@ -136,24 +136,34 @@ public final class Group implements IdMap.Value
         }
     }
 
-    /** The starts keep their age, and stay before the messages that follow. */
+    /** The starts and offsets keep their age, and the starts stay before the messages that follow. */
     void onClockBack(final long backMs)
     {
         starts.replaceAll((topicId, start) -> start.before(backMs));
+        if (backMs > 0)
+        {
+            offsets.forEach((offset) -> offset.sinceMs = Math.max(0, offset.sinceMs - backMs));
+        }
     }
 
     /** Whether a committed record holds an offset in a topic, which is null if it was deleted. */
     public boolean hasCommittedIn(final Topic topic)
     {
+        return committedIn(topic).findAny().isPresent();
+    }
+
+    /** Those offsets. */
+    Stream<CommittedOffset> committedIn(final Topic topic)
+    {
         if (null == topic)
         {
-            return false;
+            return Stream.empty();
         }
 
         // Of the group's offsets and the topic's queues, the fewer are searched.
         final Stream<CommittedOffset> candidates = offsets.size() <= topic.storedQueueCount() ? offsets.stream() :
             IntStream.range(0, topic.storedQueueCount()).mapToObj((queueId) -> offset(topic.id(), queueId));
-        return candidates.anyMatch((it) -> null != it && topic.id() == it.topicId() && it.isCommitted());
+        return candidates.filter((it) -> null != it && topic.id() == it.topicId() && it.isCommitted());
     }
 
     void removeOffsets(final Topic topic)

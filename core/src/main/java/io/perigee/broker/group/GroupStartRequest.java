@@ -36,7 +36,8 @@ final class GroupStartRequest extends QueueRequest
     /** Null if none is stored. */
     private GroupStart stored;
     private boolean isUndated;
-    private boolean hasOffsets;
+    private long offsetsAgeMs;
+    private long removedUntilMs;
 
     GroupStartRequest(final GroupCoordinator coordinator)
     {
@@ -69,9 +70,14 @@ final class GroupStartRequest extends QueueRequest
         steps = clock.forward();
         session.clockBackMs = Math.min(session.clockBackMs, clock.backMs());
         final GroupStart committed = null == group ? null : group.start(topicId);
-        stored = null == committed ? null : committed.before(coordinator.writer.clock().uncommittedBackMs(clock));
+        final long backMs = coordinator.writer.clock().uncommittedBackMs(clock);
+        stored = null == committed ? null : committed.before(backMs);
         isUndated = null != stored && stored.timeMs() <= clock.gapEndMs();
-        hasOffsets = null != group && group.hasCommittedIn(coordinator.topics.byId(topicId));
+        offsetsAgeMs = null == group ? 0 : group.committedIn(coordinator.topics.byId(topicId))
+            .mapToLong((offset) -> 0 == offset.sinceMs ? Long.MAX_VALUE : Math.max(1, nowMs + backMs - offset.sinceMs))
+            .max().orElse(0);
+        final long removedMs = Math.min(nowMs, coordinator.writer.removedUntilMs());
+        removedUntilMs = 0 == removedMs ? 0 : Math.min(nowMs, removedMs + clock.forwardSinceMs(removedMs));
         if (GroupStartAction.READ == action)
         {
             return true;
@@ -100,7 +106,9 @@ final class GroupStartRequest extends QueueRequest
             .nowMs(nowMs)
             .startMs(null == stored ? 0 : stored.timeMs())
             .startId(storedId())
-            .hasOffsets(hasOffsets ? 1 : 0)
+            .hasOffsets(offsetsAgeMs > 0 ? 1 : 0)
+            .offsetsAgeMs(offsetsAgeMs)
+            .removedUntilMs(removedUntilMs)
             .status(status)
             .encodedLength();
     }

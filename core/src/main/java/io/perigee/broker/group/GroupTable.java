@@ -195,7 +195,7 @@ public final class GroupTable implements ReplicatedTable
      * @param firstQueueId of the new queues.
      * @param queueCount   of the topic.
      */
-    private void addQueues(final int topicId, final int firstQueueId, final int queueCount)
+    private void addQueues(final int topicId, final int firstQueueId, final int queueCount, final long timeMs)
     {
         for (final int groupId : readersOf(topicId))
         {
@@ -204,7 +204,7 @@ public final class GroupTable implements ReplicatedTable
             {
                 for (int queueId = firstQueueId; queueId < queueCount; queueId++)
                 {
-                    group.committed(topicId, queueId).apply(0, 0);
+                    group.committed(topicId, queueId).apply(0, 0, timeMs);
                 }
             }
         }
@@ -229,10 +229,11 @@ public final class GroupTable implements ReplicatedTable
             case RecordType.TERM ->
                 byName.values().forEach((group) -> group.onClockBack(Math.max(0, -ClockTable.stepMs(record))));
             case RecordType.GROUP_DELETE -> delete(GroupRecords.groupId(buffer, body));
-            case RecordType.OFFSETS -> applyOffsets(buffer, body, body + record.bodyLength());
+            case RecordType.OFFSETS ->
+                applyOffsets(buffer, body, body + record.bodyLength(), record.storeTimestampMs());
             case RecordType.LEASES -> applyLeases(buffer, body, body + record.bodyLength());
-            case RecordType.TOPIC_ALTER ->
-                addQueues(topicId, topics.byId(topicId).queueCount(), TopicRecords.queueCount(record));
+            case RecordType.TOPIC_ALTER -> addQueues(
+                topicId, topics.byId(topicId).queueCount(), TopicRecords.queueCount(record), record.storeTimestampMs());
             case RecordType.TOPIC_DELETE ->
             {
                 orphanedLeases.onDeleted(topics.byId(topicId), this);
@@ -280,7 +281,7 @@ public final class GroupTable implements ReplicatedTable
         }
     }
 
-    private void applyOffsets(final DirectBuffer buffer, final int begin, final int end)
+    private void applyOffsets(final DirectBuffer buffer, final int begin, final int end, final long timeMs)
     {
         for (int row = begin; row < end; row += GroupRecords.OFFSETS_ROW_LENGTH)
         {
@@ -290,7 +291,7 @@ public final class GroupTable implements ReplicatedTable
             if (null != topics.byId(topicId) && null != group)
             {
                 group.committed(topicId, GroupRecords.offsetsQueueId(buffer, row)).apply(
-                    GroupRecords.offsetsResetEpoch(buffer, row), GroupRecords.offsetsQueueOffset(buffer, row));
+                    GroupRecords.offsetsResetEpoch(buffer, row), GroupRecords.offsetsQueueOffset(buffer, row), timeMs);
             }
             else if (null != topics.byId(-topicId) && null != group)
             {

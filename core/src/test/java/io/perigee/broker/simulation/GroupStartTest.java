@@ -205,7 +205,7 @@ class GroupStartTest extends SubscriberCluster
     }
 
     @Test
-    void shouldNotWaitLongForABrokerThatIsDown()
+    void shouldStoreTheStartWhileItWaitsForABrokerThatIsDown()
     {
         second.stop();
         final Member member = member().meet(first, second);
@@ -220,7 +220,7 @@ class GroupStartTest extends SubscriberCluster
     }
 
     @Test
-    void shouldGoBackWhenTheBrokerWithTheStartReturns()
+    void shouldWaitUntilTheBrokerWithTheStartReturns()
     {
         member().connect(first).stop();
         first.stop();
@@ -229,11 +229,11 @@ class GroupStartTest extends SubscriberCluster
         final Member member = member().meet(first, second);
         await(() -> member.subscribers.get(1).isConnected());
         send("new", second);
-        assertReceived(expected);
+        assertReceived(List.of());
+        assertEquals(ErrorCode.BROKER_AWAY, member.subscribers.get(1).fault());
 
         first.restart();
-        // The queue without a missed message stays where it is.
-        expected.addAll(List.of("missed", "new@b2/0"));
+        expected.add("missed");
         assertReceived(expected);
 
         member.stop();
@@ -358,8 +358,9 @@ class GroupStartTest extends SubscriberCluster
         assertReceived(expected);
     }
 
-    @Test
-    void shouldGoBackWhenABrokerWithOffsetsAndNoStartReturns()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSkipNothingWhileTheBrokerWithOffsetsAndNoStartIsAway(final boolean isRestarted)
     {
         final Member older = new Member(() -> subscription().fromEarliest()).connect(first);
         await(() -> 2 == received.size());
@@ -370,8 +371,17 @@ class GroupStartTest extends SubscriberCluster
         first.stop();
         send("added", added);
         passMs(50);
-        member().connect(added);
+        final Member member = member().connect(added);
+        if (isRestarted)
+        {
+            member.stop();
+            member().connect(added).stop();
+        }
         first.restart();
+        if (isRestarted)
+        {
+            member().connect(added);
+        }
 
         assertReceived(expected);
     }

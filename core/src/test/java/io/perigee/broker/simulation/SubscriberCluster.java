@@ -173,7 +173,12 @@ abstract class SubscriberCluster
 
         void send(final OutgoingMessage... messages)
         {
-            try (Publisher publisher = client.addPublisher(TOPIC, name, 0))
+            send(TOPIC, messages);
+        }
+
+        void send(final String topic, final OutgoingMessage... messages)
+        {
+            try (Publisher publisher = client.addPublisher(topic, name, 0))
             {
                 publisher.awaitConnected(TIMEOUT);
                 for (final OutgoingMessage message : messages)

@@ -31,7 +31,6 @@ public final class LogRetention
 {
     private static final int URGENT_DIVISOR = 10;
     private static final int SEGMENTS_PER_CHECK = 64;
-    private static final long UNKNOWN = -1;
     /** A kill takes back the running time since the last write of the file: about a hundredth of the retention. */
     private static final int WRITES_PER_RETENTION = 100;
     private static final long MIN_WRITE_INTERVAL_MS = 1_000;
@@ -56,9 +55,7 @@ public final class LogRetention
     /** Whether the file lacks more than ages. */
     private boolean isWriteDue;
     private long nextCheckNs;
-    /** A start of the log, and the store time of the record there. */
-    private long timedPosition = UNKNOWN;
-    private long timedTimestampMs;
+    private volatile long removedUntilMs;
     private boolean hasStarted;
     private LongSupplier limit;
     private volatile boolean refuses;
@@ -104,6 +101,7 @@ public final class LogRetention
     List<String> restore()
     {
         final long endPosition = appendPosition.get();
+        dateRemoval(segments.minPosition());
         if (!file.isPresent())
         {
             isWriteDue = !file.tryWrite(policy.timeMs(), leader, ages);
@@ -173,6 +171,15 @@ public final class LogRetention
     public long timeMs()
     {
         return policy.timeMs();
+    }
+
+    /**
+     * The store time of the first record that stays. It is 0 if none was removed, and the largest number if that record
+     * is damaged. Any agent.
+     */
+    public long removedUntilMs()
+    {
+        return removedUntilMs;
     }
 
     /** Receives the reports of the master or leader. */
@@ -378,8 +385,18 @@ public final class LogRetention
 
     private void announce(final long minPosition)
     {
+        dateRemoval(minPosition);
         checkpoints.minPosition(minPosition);
         announcedPosition = minPosition;
+    }
+
+    private void dateRemoval(final long minPosition)
+    {
+        if (minPosition > 0)
+        {
+            final boolean isValid = RecordDefect.NONE == scanner.verify(minPosition);
+            removedUntilMs = isValid ? scanner.storeTimestampMs() : Long.MAX_VALUE;
+        }
     }
 
     private boolean isAnnounced()
@@ -392,14 +409,9 @@ public final class LogRetention
     {
         final long minPosition = segments.minPosition();
         final boolean startsLater = leader.isKnown() && minPosition > leader.startPosition();
-        if (startsLater && timedPosition != minPosition)
-        {
-            timedPosition = minPosition;
-            timedTimestampMs = RecordDefect.NONE == scanner.verify(minPosition) ? scanner.storeTimestampMs() : 0;
-        }
-
-        final boolean lacks = startsLater && leader.keeps(
-            epochClock.time() - timedTimestampMs, appendPosition.getAcquire() - minPosition + segmentLength);
+        final long ageMs = epochClock.time() - (Long.MAX_VALUE == removedUntilMs ? 0 : removedUntilMs);
+        final boolean lacks =
+            startsLater && leader.keeps(ageMs, appendPosition.getAcquire() - minPosition + segmentLength);
         isWriteDue |= lacks != lacksMessages;
         lacksMessages = lacks;
     }

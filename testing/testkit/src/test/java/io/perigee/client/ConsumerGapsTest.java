@@ -94,6 +94,24 @@ class ConsumerGapsTest extends ConsumerFixture
     }
 
     @Test
+    void shouldLetABroadcastingConsumerWaitThatHasNeverHadAMessage() throws Exception
+    {
+        final DefaultMQPushConsumer first = member("a", calls::add);
+        first.setMessageModel(MessageModel.BROADCASTING);
+        first.start();
+        first.shutdown();
+        miss(FIRST);
+
+        final DefaultMQPushConsumer second = member("a", calls::add);
+        second.setMessageModel(MessageModel.BROADCASTING);
+        second.start();
+        awaitCall("other");
+        cluster.advance(Duration.ofSeconds(3));
+
+        assertEquals(List.of("other"), calls);
+    }
+
+    @Test
     void shouldLetANewGroupStartAfterRemovedMessages() throws Exception
     {
         missMessagesOfAddedQueue();

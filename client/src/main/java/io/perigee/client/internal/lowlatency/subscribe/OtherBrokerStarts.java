@@ -35,14 +35,23 @@ final class OtherBrokerStarts implements TopicRoutes.Listener, AutoCloseable
     private final ClientContext context;
     private final String group;
     private final String ownBroker;
+    private final int replicaId;
     private final Map<String, TopicStart> starts;
     private final Set<String> withoutRoute;
     private final TopicRoutes routes;
 
-    /** @param starts by topic. */
+    /**
+     * @param replicaId to query, as for a {@link Connection}.
+     * @param starts    by topic.
+     */
     OtherBrokerStarts(
-        final ClientContext context, final String group, final String ownBroker, final Map<String, TopicStart> starts)
+        final ClientContext context,
+        final String group,
+        final String ownBroker,
+        final int replicaId,
+        final Map<String, TopicStart> starts)
     {
+        this.replicaId = replicaId;
         this.context = context;
         this.group = group;
         this.ownBroker = ownBroker;
@@ -66,6 +75,11 @@ final class OtherBrokerStarts implements TopicRoutes.Listener, AutoCloseable
         }
 
         return polled.isEmpty() && withoutRoute.isEmpty();
+    }
+
+    boolean hasWholeRoute(final String topic)
+    {
+        return !withoutRoute.contains(topic);
     }
 
     @Override
@@ -117,7 +131,7 @@ final class OtherBrokerStarts implements TopicRoutes.Listener, AutoCloseable
         {
             if (topics.add(topic) && unanswered.add(topic) && 1 == unanswered.size())
             {
-                session = new CallSession(context, name, Connection.MASTER, () -> {}, (ended) -> {});
+                session = new CallSession(context, name, replicaId, () -> {}, (ended) -> {});
                 polled.add(this);
             }
         }

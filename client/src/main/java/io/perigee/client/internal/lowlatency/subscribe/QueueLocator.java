@@ -9,11 +9,13 @@ import io.perigee.client.internal.lowlatency.subscribe.delivery.Pulls;
 import io.perigee.client.internal.lowlatency.subscribe.queue.BrokerStart;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueGaps;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
@@ -35,48 +37,58 @@ final class QueueLocator
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The connection returns to a master that answers within this time, which ends the session with its slave. */
     private static final long MASTER_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+    /** After this time, a queue that waits for another broker of its topic reports that. */
+    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final BrokerSession session;
     private final RequestProxy requests;
     private final SubscriptionListener listener;
     private final SubscriberTopics topics;
     private final SubscriberStarts starts;
+    private final MissedStarts missed;
     private final GroupMembership membership;
     private final OffsetCommits commits;
     private final QueueRefusals refusals;
+    private final QueueGaps gaps;
     private final Pulls pulls;
     private final BoundCalls<QueueSubscription> pending;
     private final Map<QueueSubscription, StartSearch> searches = new HashMap<>();
+    /** The starts that may follow a gap. */
+    private final Map<QueueSubscription, FoundStart> unchecked = new HashMap<>();
+    /** Since when a queue waits for another broker. */
+    private final Map<QueueSubscription, Long> awaitingNs = new HashMap<>();
     private boolean isDue;
     private long nowNs;
     private long pauseEndNs;
     private long openedNs;
 
     QueueLocator(
-        final Connection connection,
+        final SubscriberSessions sessions,
         final SubscriptionListener listener,
-        final SubscriberTopics topics,
         final SubscriberStarts starts,
-        final GroupMembership membership,
-        final OffsetCommits commits,
-        final QueueRefusals refusals,
-        final Pulls pulls)
+        final MissedStarts missed,
+        final QueueGaps gaps)
     {
-        this.session = connection.session();
-        this.requests = connection.calls().requests();
-        this.pending = connection.calls().bind(this::onAnswer);
+        this.session = sessions.connection.session();
+        this.requests = sessions.connection.calls().requests();
+        this.pending = sessions.connection.calls().bind(this::onAnswer);
         this.listener = listener;
-        this.topics = topics;
+        this.topics = sessions.topics;
         this.starts = starts;
-        this.membership = membership;
-        this.commits = commits;
-        this.refusals = refusals;
-        this.pulls = pulls;
+        this.missed = missed;
+        this.membership = sessions.membership;
+        this.commits = sessions.commits;
+        this.refusals = sessions.refusals;
+        this.gaps = gaps;
+        this.pulls = sessions.delivery.pulls();
     }
 
     void onSessionOpen(final long newNowNs)
     {
         searches.clear();
+        unchecked.clear();
+        awaitingNs.clear();
+        missed.clear();
         pauseEndNs = newNowNs;
         openedNs = newNowNs;
     }
@@ -115,13 +127,25 @@ final class QueueLocator
     {
         final TopicSubscription topic = queue.topic();
         final BrokerStart start = TopicFilter.EARLIEST == queue.startOffset() ? null : starts.of(topic);
-        if (null != start && start.isDenied())
+        final String awaited = null == start ? null : starts.awaitedBroker(topic);
+        if (unchecked.containsKey(queue))
+        {
+            check(queue, unchecked.get(queue));
+        }
+        else if (null != start && start.isDenied())
         {
             refusals.refuse(queue, ErrorCode.ACCESS_DENIED, "");
         }
+        else if (null != awaited)
+        {
+            if (hasWaitedLong(queue))
+            {
+                reportSilent(queue, awaited);
+            }
+        }
         else if (null != start && QueuePosition.UNKNOWN != start.endOffset(queue.queueId()))
         {
-            onStartOffset(queue, start.endOffset(queue.queueId()));
+            onStartOffset(queue, start.endOffset(queue.queueId()), false);
         }
         else if (null == start && TopicFilter.BY_TIME != queue.startOffset())
         {
@@ -152,7 +176,7 @@ final class QueueLocator
             search.reading = 0;
             if (start.startMs() >= search.timeMs || ++search.repeats > MAX_REPEATS)
             {
-                onStartOffset(queue, search.queueOffset);
+                onFoundStart(queue, search.queueOffset, search.timeMs);
             }
         }
     }
@@ -206,8 +230,57 @@ final class QueueLocator
         }
         else
         {
-            onStartOffset(queue, answer.queueOffset());
+            onFoundStart(queue, answer.queueOffset(), TopicFilter.EARLIEST == queue.startOffset() ? 0 : Long.MAX_VALUE);
         }
+    }
+
+    private void onFoundStart(final QueueSubscription queue, final long queueOffset, final long startMs)
+    {
+        if (queueOffset > 0 && membership.isMember() && !queue.topic().readsLastValues() && queue.isLocationDue())
+        {
+            unchecked.put(queue, new FoundStart(queueOffset, startMs));
+        }
+        else
+        {
+            onStartOffset(queue, queueOffset, false);
+        }
+    }
+
+    /** A reader that would skip a gap does not wait long to learn whether it has one. */
+    private void check(final QueueSubscription queue, final FoundStart found)
+    {
+        final MissedStarts.Result result = missed.check(queue.topic(), membership.groupId(), found.startMs, nowNs);
+        if (MissedStarts.Result.GAP == result)
+        {
+            onStartOffset(queue, 0, true);
+        }
+        else if (MissedStarts.Result.NO_GAP == result)
+        {
+            onStartOffset(queue, found.queueOffset, false);
+        }
+        else if (MissedStarts.Result.AWAITS_OTHER_BROKER == result && hasWaitedLong(queue))
+        {
+            final String silent = missed.silentBroker(queue.topic());
+            if (null == silent || gaps.skips(queue, Gap.RETENTION))
+            {
+                onStartOffset(queue, found.queueOffset, false);
+            }
+            else
+            {
+                reportSilent(queue, silent);
+            }
+        }
+    }
+
+    private boolean hasWaitedLong(final QueueSubscription queue)
+    {
+        return nowNs - awaitingNs.computeIfAbsent(queue, (key) -> nowNs) >= SILENCE_NS;
+    }
+
+    private void reportSilent(final QueueSubscription queue, final String broker)
+    {
+        refusals.refuse(queue, ErrorCode.BROKER_AWAY, "broker " + broker + " may have earlier offsets of the group; " +
+            "start it, or choose the start here with 'perigee groups reset-offset'");
     }
 
     /** The retention of a slave may have removed messages that its master still has. */
@@ -222,6 +295,7 @@ final class QueueLocator
     {
         final long nextOffset = queue.position().nextOffset();
         final boolean isReset = queue.onGroupOffset(queueOffset, resetEpoch);
+        endLocating(queue);
         commits.onGroupOffset(queue, isReset);
         if (isReset)
         {
@@ -232,12 +306,23 @@ final class QueueLocator
         pulls.resume();
     }
 
-    private void onStartOffset(final QueueSubscription queue, final long queueOffset)
+    private void endLocating(final QueueSubscription queue)
+    {
+        unchecked.remove(queue);
+        awaitingNs.remove(queue);
+        if (ErrorCode.BROKER_AWAY == queue.refusal() && !queue.isLocationDue())
+        {
+            queue.clearRefusal();
+        }
+    }
+
+    private void onStartOffset(final QueueSubscription queue, final long queueOffset, final boolean isMissed)
     {
         // The application may have moved the queue since the request.
         final boolean isStart = QueueSubscription.State.START_OFFSET_DUE == queue.state();
         searches.remove(queue);
-        queue.onStartOffset(queueOffset);
+        queue.onStartOffset(queueOffset, isMissed);
+        endLocating(queue);
         pulls.resume();
         if (membership.isMember())
         {
@@ -248,6 +333,10 @@ final class QueueLocator
             listener.onGroupStarted(queue.topic().name(), queue.queueId(), queueOffset,
                 TopicFilter.EARLIEST == queue.startOffset() ? 0 : Math.max(0, queueOffset - queue.minOffset()));
         }
+    }
+
+    private record FoundStart(long queueOffset, long startMs)
+    {
     }
 
     private static final class StartSearch

@@ -51,6 +51,7 @@ final class SubscriberSessions extends SessionPair
     private final SubscriptionSetup setup;
     private final MemberLeases leases;
     private final SubscriberStarts starts;
+    private final MissedStarts missed;
     private final BoundCalls<QueueSubscription> endQueries;
     /** Whether the application's code runs within the polls of a group member. The classic API only copies there. */
     private final boolean isPaced;
@@ -79,8 +80,8 @@ final class SubscriberSessions extends SessionPair
             delivery.invoker().pace(clock, null != steps);
         }
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership, commits);
-        final QueueLocator locator = new QueueLocator(
-            connection, subscription.listener(), topics, starts, membership, commits, refusals, delivery.pulls());
+        this.missed = new MissedStarts(context, connection, requests, subscription);
+        final QueueLocator locator = new QueueLocator(this, subscription.listener(), starts, missed, gaps);
         this.setup = new SubscriptionSetup(
             this, requests, subscription, membership, starts, locator, context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(calls, membership, subscription.listener());
@@ -93,6 +94,7 @@ final class SubscriberSessions extends SessionPair
     void close()
     {
         starts.close();
+        missed.clear();
         super.close();
     }
 
@@ -214,6 +216,7 @@ final class SubscriberSessions extends SessionPair
     {
         final long nowNs = requestPollNs;
         starts.pollApplication(nowNs);
+        missed.poll(nowNs);
         if (refusals.poll(nowNs))
         {
             // The topic of a refused queue may have changed.

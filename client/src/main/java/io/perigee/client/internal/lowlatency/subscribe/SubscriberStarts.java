@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.BrokerStart;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,9 @@ final class SubscriberStarts
     /** How often settled starts are compared with those that the member has found at other brokers. */
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private final ClientContext context;
+    private final Subscription subscription;
+    private final GroupAssignment assignment;
     private final BrokerStart[] starts;
     private final Map<TopicSubscription, BrokerStart> byTopic = new HashMap<>();
     /** Null unless other brokers are still to be queried. */
@@ -45,6 +50,9 @@ final class SubscriberStarts
         final GroupMembership membership,
         final OffsetCommits commits)
     {
+        this.context = context;
+        this.subscription = subscription;
+        this.assignment = membership.assignment();
         final TopicSubscription[] topics = Stream.of(allTopics.topics())
             .filter((topic) -> BrokerStart.isNeeded(topic, subscription.hasGroup()))
             .toArray(TopicSubscription[]::new);
@@ -65,8 +73,29 @@ final class SubscriberStarts
         starts = Stream.of(topics).map(byTopic::get).toArray(BrokerStart[]::new);
         if (!unrouted.isEmpty())
         {
-            others = new OtherBrokerStarts(context, subscription.group(), subscription.broker(), unrouted);
+            query(unrouted);
         }
+    }
+
+    /**
+     * The broker that a group waits for before it reads a topic from its start; null if there is none. That broker is
+     * queried, because the member may have no subscriber there.
+     */
+    String awaitedBroker(final TopicSubscription topic)
+    {
+        final String broker = subscription.hasGroup() ? assignment.start(topic.name()).awaitedBroker() : null;
+        if (null != broker && null == others)
+        {
+            query(Stream.of(starts).map((start) -> start.topic().name())
+                .filter((name) -> null != assignment.start(name).awaitedBroker())
+                .collect(Collectors.toMap((name) -> name, assignment::start)));
+        }
+        return broker;
+    }
+
+    private void query(final Map<String, TopicStart> topics)
+    {
+        others = new OtherBrokerStarts(context, subscription.group(), subscription.broker(), Connection.MASTER, topics);
     }
 
     /** Returns null if the start of the topic is not a moment in time. */

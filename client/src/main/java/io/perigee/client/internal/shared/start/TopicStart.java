@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class TopicStart
 {
-    /** How long a new group waits for a broker that may have its start. A later answer can move the group back. */
+    /** How long a member waits for other brokers before it chooses a start. A later answer can replace it. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     /**
      * A start lies at least this long after the member's first attempt to connect, or twice as long with several
@@ -36,6 +36,9 @@ public final class TopicStart
     private boolean isGroupOlder;
     /** Whether the start of this member was stored before a broker with older offsets had answered. */
     private boolean isOwnTooLate;
+    /** Whether the group has begun to read at its stored start, or no broker has had older offsets. */
+    private boolean isConfirmed;
+    private long offsetsAgeMs;
     private boolean hasRoute;
     private boolean awaitsRoute;
     private boolean isConnecting;
@@ -67,6 +70,7 @@ public final class TopicStart
         hasRoute = true;
         expectedBrokers.retainAll(brokers);
         expect(brokers);
+        confirmIfAllAnswered();
     }
 
     /** Whether the member follows the route of the topic. */
@@ -91,6 +95,21 @@ public final class TopicStart
     {
         return expectedBrokers.stream().filter((name) -> !answeredBrokers.contains(name)).sorted().findFirst()
             .orElse(null);
+    }
+
+    /**
+     * The broker that must answer before a queue is read from the start; null if none must. A stored start without
+     * offsets proves nothing: its member may have waited for the same broker.
+     */
+    public String awaitedBroker()
+    {
+        return isConfirmed || isGroupOlder ? null : silentBroker();
+    }
+
+    /** The highest age of the group's offsets that a broker has reported; 0 if none has any. */
+    public long offsetsAgeMs()
+    {
+        return offsetsAgeMs;
     }
 
     /**
@@ -121,6 +140,8 @@ public final class TopicStart
         final String broker, final StartReading reading, final long sentNs, final long answeredNs)
     {
         final int id = reading.id();
+        offsetsAgeMs = Math.max(offsetsAgeMs, reading.offsetsAgeMs());
+        isConfirmed |= id > StartPoint.UNKNOWN.id() && reading.offsetsAgeMs() > 0;
         if (id <= StartPoint.UNKNOWN.id())
         {
             isGroupOlder |= reading.isOfKnownGroup();
@@ -191,6 +212,13 @@ public final class TopicStart
     {
         firstAnswerNs = answeredBrokers.isEmpty() ? nowNs : firstAnswerNs;
         answeredBrokers.add(broker);
+        confirmIfAllAnswered();
+    }
+
+    private void confirmIfAllAnswered()
+    {
+        isConfirmed |= !isGroupOlder && (hasRoute || !awaitsRoute) && !answeredBrokers.isEmpty() &&
+            answeredBrokers.containsAll(expectedBrokers);
     }
 
     /** Whether to choose now; only after an answer. */
@@ -211,7 +239,7 @@ public final class TopicStart
     /** The start of the group; null as long as neither the group nor this member has one. */
     public StartPoint chosen()
     {
-        if (null == stored || isOwnTooLate)
+        if (null == stored || isOwnTooLate || isGroupOlder && !isConfirmed)
         {
             return isGroupOlder ? StartPoint.UNKNOWN : own;
         }

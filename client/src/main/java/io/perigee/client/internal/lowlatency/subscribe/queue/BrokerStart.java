@@ -38,8 +38,6 @@ public final class BrokerStart
     private static final long MIN_STEP_MS = 3;
     private static final long DENIED_PAUSE_NS = MILLISECONDS.toNanos(1_000);
     private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
-    /** After this time, a member that waits for another broker reports that. */
-    private static final long SILENCE_NS = MILLISECONDS.toNanos(3_000);
 
     private enum State
     {
@@ -68,7 +66,6 @@ public final class BrokerStart
     private final BoundCalls<TopicSubscription> request;
     private State state = State.IDLE;
     private long sentNs;
-    private long choosingNs;
     private int readings;
     /** The broker's clock has shown this time, or a later one, at {@link #clockNs}. */
     private long clockMs;
@@ -217,7 +214,7 @@ public final class BrokerStart
                 onAnswered(nowNs);
             }
         }
-        if (State.CHOOSING == state && (hasOffsets || isDecided(nowNs)) ||
+        if (State.CHOOSING == state && (hasOffsets || start.isDecided(nowNs)) ||
             State.DONE == state && (chosen != start.chosen() || comparedCount != start.allStored().size()))
         {
             choose(nowNs);
@@ -334,25 +331,7 @@ public final class BrokerStart
     private void onAnswered(final long nowNs)
     {
         start.onAnswered(connection.broker().name(), nowNs);
-        choosingNs = nowNs;
         transition(State.CHOOSING);
-    }
-
-    /** A group that cannot go back must not start anew while a silent broker may have its start. */
-    private boolean isDecided(final long nowNs)
-    {
-        final String silent = mayMoveBack || start.isKnown() ? null : start.silentBroker();
-        if (null != silent && start.isDecided(nowNs))
-        {
-            setOwnStart();
-        }
-        if (null != silent && nowNs - choosingNs >= SILENCE_NS)
-        {
-            connection.session().end(ErrorCode.BROKER_AWAY,
-                "broker " + silent + " may have the start of the group in " + topic.name());
-        }
-
-        return null == silent && start.isDecided(nowNs);
     }
 
     private void choose(final long nowNs)

@@ -327,13 +327,14 @@ public final class QueueSubscription extends PullCursor
         return isReset;
     }
 
-    public void onStartOffset(final long queueOffset)
+    /** @param isMissed whether retention has removed the start, which is a gap. */
+    public void onStartOffset(final long queueOffset, final boolean isMissed)
     {
         isLocating = false;
         if (State.START_OFFSET_DUE == state)
         {
             position.moveTo(Math.max(0, queueOffset));
-            isAtStart = true;
+            isAtStart = !isMissed;
             transition(State.PULL_DUE, "start offset " + queueOffset);
         }
     }

@@ -62,7 +62,7 @@ public final class SubscriberProxy extends RequestProxy
     }
 
     /** Read or store the start of a group. */
-    long groupStart(
+    public long groupStart(
         final int action,
         final int groupId,
         final int topicId,

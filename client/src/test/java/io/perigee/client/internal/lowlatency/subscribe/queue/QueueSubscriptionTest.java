@@ -53,7 +53,7 @@ class QueueSubscriptionTest
     void shouldHoldCommitsUntilRestartedBrokerHasConfirmedPosition()
     {
         open(LOG, 1);
-        queue.onStartOffset(0);
+        queue.onStartOffset(0, false);
         position.onRead(7, 1);
         commit.offset(8);
         open(LOG, 1);
@@ -72,7 +72,7 @@ class QueueSubscriptionTest
     void shouldHoldCommitsOfUnreadPositionUntilItIsConfirmed()
     {
         open(LOG, 1);
-        queue.onStartOffset(20);
+        queue.onStartOffset(20, false);
         commit.offset(20);
         assertEquals(1, position.term());
         open(LOG, 2);
@@ -88,7 +88,7 @@ class QueueSubscriptionTest
     void shouldLowerCommitAfterACrash()
     {
         open(LOG, 1);
-        queue.onStartOffset(0);
+        queue.onStartOffset(0, false);
         position.onRead(7, 1);
         commit.offset(8);
         open(LOG, 2);
@@ -103,7 +103,7 @@ class QueueSubscriptionTest
     void shouldHoldCommitsUntilAnotherLogHasConfirmedPosition()
     {
         open(LOG, 1);
-        queue.onStartOffset(20);
+        queue.onStartOffset(20, false);
         commit.offset(20);
         assertFalse(commit.isHeld());
         open(OTHER_LOG, 1);
@@ -122,7 +122,7 @@ class QueueSubscriptionTest
     void shouldRereadFilteredMessagesInTheNextSession()
     {
         open(LOG, 1);
-        queue.onStartOffset(5);
+        queue.onStartOffset(5, false);
         position.skipTo(9);
         open(LOG, 1);
         assertEquals(5, position.nextOffset());
@@ -176,7 +176,7 @@ class QueueSubscriptionTest
         open(LOG, 1);
         queue.isLocating(true);
         queue.seek(new Subscriber.Position(42, 0, 0));
-        queue.onStartOffset(7);
+        queue.onStartOffset(7, false);
 
         assertEquals(42, position.nextOffset());
         assertEquals(QueueSubscription.State.PULL_DUE, queue.state());

@@ -1,0 +1,136 @@
+package io.perigee.client.internal.lowlatency.subscribe;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.session.Answer;
+import io.perigee.client.internal.lowlatency.session.BoundCalls;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.start.StartPoint;
+import io.perigee.client.internal.shared.start.StartReading;
+import io.perigee.client.internal.shared.start.TopicStart;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupStartAction;
+import org.agrona.CloseHelper;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether the removed messages of a queue without an offset are a gap. They are if the group already had an
+ * offset in the topic, at any broker, when the last removed record was stored. So a new group has no gap, even if its
+ * members reach the brokers at different times.
+ */
+final class MissedStarts
+{
+    /** Answers are dropped after this time without use. It is longer than the pause of a refused queue. */
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    enum Result
+    {
+        GAP, NO_GAP, AWAITS_OWN_BROKER, AWAITS_OTHER_BROKER
+    }
+
+    private final Map<TopicSubscription, StartReading> ownReadings = new HashMap<>();
+    private final Map<String, TopicStart> otherReadings = new LinkedHashMap<>();
+    private final ClientContext context;
+    private final SubscriberProxy requests;
+    private final Subscription subscription;
+    private final BoundCalls<TopicSubscription> reads;
+    /** Null unless other brokers are queried. */
+    private OtherBrokerStarts others;
+    private long usedNs;
+
+    MissedStarts(
+        final ClientContext context,
+        final Connection connection,
+        final SubscriberProxy requests,
+        final Subscription subscription)
+    {
+        this.context = context;
+        this.requests = requests;
+        this.subscription = subscription;
+        this.reads = connection.calls().bind(this::onAnswer);
+    }
+
+    /** @param startMs the store time from which the group gets messages; 0 for all. */
+    Result check(final TopicSubscription topic, final int groupId, final long startMs, final long nowNs)
+    {
+        usedNs = nowNs;
+        final StartReading own = ownReadings.get(topic);
+        if (null == own)
+        {
+            if (reads.isEmpty())
+            {
+                reads.add(topic, requests.groupStart(
+                    GroupStartAction.READ, groupId, topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE));
+            }
+            return Result.AWAITS_OWN_BROKER;
+        }
+        if (startMs >= own.removedUntilMs())
+        {
+            return Result.NO_GAP;
+        }
+        if (own.hasRemovedWithin(own.offsetsAgeMs()))
+        {
+            return Result.GAP;
+        }
+
+        final TopicStart other = queried(topic.name());
+        if (null != other && own.hasRemovedWithin(other.offsetsAgeMs()))
+        {
+            return Result.GAP;
+        }
+        return null == other || others.hasWholeRoute(topic.name()) && null == other.silentBroker() ?
+            Result.NO_GAP : Result.AWAITS_OTHER_BROKER;
+    }
+
+    /** A broker that has not answered for a topic; null if none is known. */
+    String silentBroker(final TopicSubscription topic)
+    {
+        return otherReadings.get(topic.name()).silentBroker();
+    }
+
+    void poll(final long nowNs)
+    {
+        if (!ownReadings.isEmpty() && nowNs - usedNs >= IDLE_NS)
+        {
+            clear();
+        }
+        if (null != others)
+        {
+            others.poll(nowNs);
+        }
+    }
+
+    void clear()
+    {
+        CloseHelper.close(others);
+        others = null;
+        ownReadings.clear();
+        otherReadings.clear();
+    }
+
+    /** Returns null if no other broker counts: for retries, and for a subscriber that refuses to have several. */
+    private TopicStart queried(final String topic)
+    {
+        if (null == others && !subscription.broker().isEmpty())
+        {
+            subscription.topics().stream().filter((filter) -> !filter.isOptional())
+                .forEach((filter) -> otherReadings.put(filter.name(), new TopicStart(0)));
+            otherReadings.values().forEach((start) -> start.onAnswered(subscription.broker(), usedNs));
+            others = new OtherBrokerStarts(
+                context, subscription.group(), subscription.broker(), Connection.ANY_REPLICA, otherReadings);
+        }
+        return otherReadings.get(topic);
+    }
+
+    /** The pull reports a topic that is denied or deleted. */
+    private void onAnswer(final TopicSubscription topic, final Answer answer)
+    {
+        ownReadings.put(topic, ErrorCode.OK == answer.status() ? StartReading.of(answer.start()) : StartReading.NONE);
+    }
+}
