@@ -97,6 +97,12 @@ public final class RecordWriter
         return log.minPosition();
     }
 
+    /** No removed message has a later store time. */
+    public long removedUntilMs()
+    {
+        return log.retention().removedUntilMs();
+    }
+
     /** The log that it writes to. */
     public LogAppender appender()
     {
