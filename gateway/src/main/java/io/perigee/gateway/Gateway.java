@@ -43,7 +43,7 @@ public final class Gateway implements AutoCloseable
         final PerigeeClient client = PerigeeClient.connect(context.client());
         loop.onClose(client::close);
 
-        final Ports ports = context.newPorts();
+        final Ports ports = context.newPorts(loop, client);
         final ServerSocketChannel nameServer = ports.bind(context.get(GatewayContext.PORT));
         loop.onClose(() -> CloseHelper.quietClose(nameServer));
         final InetSocketAddress advertised = ports.addressOf(nameServer);

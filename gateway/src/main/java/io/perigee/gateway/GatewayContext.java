@@ -1,12 +1,15 @@
 package io.perigee.gateway;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.gateway.access.AuditHandler;
 import io.perigee.gateway.access.Loopback;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.admin.MessageAdmin;
+import io.perigee.gateway.admin.StoredPorts;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.consume.GroupStart;
+import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.produce.LastValueQueue;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.platform.address.HostNames;
@@ -36,7 +39,7 @@ public final class GatewayContext extends Settings<GatewayContext>
         "TCP port for the first broker; further brokers follow 4 apart, and each also takes the port 2 below its own.");
     public static final Setting<String> BROKERS = Setting.list(
         "perigee.gateway.brokers", "",
-        "Names of brokers in the order of their ports, which then stay over restarts; others follow by name.");
+        "Names of brokers that get the first ports, in this order; all others keep their stored ports.");
     public static final Setting<Integer> MAX_CONNECTIONS = Setting.count(
         "perigee.gateway.max.connections", 16_384, 1, 1_000_000, "Connections of RocketMQ clients, on all ports.");
     public static final Setting<Long> MAX_BUFFERED = Setting.longSize(
@@ -147,11 +150,12 @@ public final class GatewayContext extends Settings<GatewayContext>
         return resolve(HOST);
     }
 
-    Ports newPorts()
+    Ports newPorts(final Loop loop, final PerigeeClient connected)
     {
         final List<String> brokers =
             Stream.of(get(BROKERS).split("[,;\\s]+")).filter((name) -> !name.isEmpty()).toList();
-        return new Ports(resolve(HOST), advertisedAddress, 0 == get(PORT) ? 0 : get(BROKER_PORT), brokers);
+        return new Ports(resolve(HOST), advertisedAddress, 0 == get(PORT) ? 0 : get(BROKER_PORT),
+            new StoredPorts(loop, connected, brokers));
     }
 
     private InetAddress resolve(final Setting<String> host)

@@ -50,6 +50,7 @@ final class SettingsTable
     private static final String TYPE_PREFIX = "type:";
     private static final String POP_PREFIX = "pop:";
     private static final String ORDER_PREFIX = "order:";
+    private static final String PORT_PREFIX = "port:";
     private static final String VALUE_PREFIX = "kv:";
     /** Starts each value of a NameServer, so that an empty one is not a tombstone. */
     private static final String VALUE_MARK = "=";
@@ -160,6 +161,17 @@ final class SettingsTable
     static Change popShareOf(final String group, final String topic, final int share)
     {
         return new Change(POP_PREFIX + group + ":" + topic, PULL == share ? "" : Integer.toString(share));
+    }
+
+    /** The entries of {@link StoredPorts}, by broker. */
+    Map<String, Row> ports()
+    {
+        return withPrefix(PORT_PREFIX);
+    }
+
+    static Change portOf(final String broker, final int index)
+    {
+        return new Change(PORT_PREFIX + broker, Integer.toString(index));
     }
 
     SettingsTable refresh(final Admin admin)

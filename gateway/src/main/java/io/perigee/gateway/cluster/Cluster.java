@@ -135,18 +135,27 @@ public final class Cluster
         {
             if (ErrorCode.OK == code && ALL_BROKERS.equals(topic))
             {
-                route.forEach(this::update);
-                registered = served(route).stream().map((info) -> broker(info.name())).toList();
+                ports.assign(route, () -> onAllBrokers(route, onRoute));
             }
             else if (ErrorCode.OK == code && served(route).size() < route.size())
             {
                 // Ports are given in the order of all brokers, whichever topic is queried first.
                 route(ALL_BROKERS, waitMs, (ignore, all) -> onRoute.accept(
                     served(route).size() < route.size() ? ErrorCode.ROUTE_INCOMPLETE : code, served(route)));
-                return;
             }
-            onRoute.accept(code, served(route));
+            else
+            {
+                onRoute.accept(code, served(route));
+            }
         });
+    }
+
+    private void onAllBrokers(final List<BrokerInfo> route, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        final List<BrokerInfo> assigned = route.stream().filter((info) -> ports.isAssigned(info.name())).toList();
+        assigned.forEach(this::update);
+        registered = served(route).stream().map((info) -> broker(info.name())).toList();
+        onRoute.accept(assigned.size() < route.size() ? ErrorCode.ROUTE_INCOMPLETE : ErrorCode.OK, served(route));
     }
 
     private void refresh()
@@ -183,10 +192,6 @@ public final class Cluster
             return;
         }
 
-        if (ports.mayMove(info.name()))
-        {
-            loop.notice("a restart may move the port of " + info.name() + ": list all in perigee.gateway.brokers");
-        }
         try
         {
             final List<ServerSocketChannel> sockets = ports.bindBroker(info.name());

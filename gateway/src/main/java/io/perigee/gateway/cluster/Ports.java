@@ -1,5 +1,6 @@
 package io.perigee.gateway.cluster;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -26,21 +26,21 @@ public final class Ports
     private final InetAddress host;
     private final InetAddress advertised;
     private final int firstBrokerPort;
-    private final List<String> brokerNames;
+    private final PortIndexes indexes;
 
     /**
      * Create without binding.
      *
      * @param firstBrokerPort 0 for free ports.
-     * @param brokerNames     in the order of their ports; other brokers follow as they are found.
+     * @param indexes         are not used with free ports.
      */
     public Ports(
-        final InetAddress host, final InetAddress advertised, final int firstBrokerPort, final List<String> brokerNames)
+        final InetAddress host, final InetAddress advertised, final int firstBrokerPort, final PortIndexes indexes)
     {
         this.host = host;
         this.advertised = advertised;
         this.firstBrokerPort = firstBrokerPort;
-        this.brokerNames = new ArrayList<>(brokerNames);
+        this.indexes = indexes;
     }
 
     public ServerSocketChannel bind(final int port)
@@ -69,11 +69,23 @@ public final class Ports
     }
 
     /**
-     * Whether the port of a new broker depends on the order in which brokers are found.
+     * See {@link PortIndexes#assign}.
      */
-    boolean mayMove(final String name)
+    void assign(final List<BrokerInfo> brokers, final Runnable onDone)
     {
-        return 0 != firstBrokerPort && !brokerNames.isEmpty() && !brokerNames.contains(name);
+        if (0 == firstBrokerPort)
+        {
+            onDone.run();
+        }
+        else
+        {
+            indexes.assign(brokers, onDone);
+        }
+    }
+
+    boolean isAssigned(final String name)
+    {
+        return 0 == firstBrokerPort || PortIndexes.NONE != indexes.indexOf(name);
     }
 
     /**
@@ -81,11 +93,7 @@ public final class Ports
      */
     List<ServerSocketChannel> bindBroker(final String name)
     {
-        if (!brokerNames.contains(name))
-        {
-            brokerNames.add(name);
-        }
-        final int port = 0 == firstBrokerPort ? 0 : firstBrokerPort + BROKER_DISTANCE * brokerNames.indexOf(name);
+        final int port = 0 == firstBrokerPort ? 0 : firstBrokerPort + BROKER_DISTANCE * indexes.indexOf(name);
         for (int attempt = 1; ; attempt++)
         {
             final ServerSocketChannel socket = bind(port);

@@ -163,7 +163,7 @@ public final class HandlerTable
                 absentSends.handle(request);
                 return;
             }
-            // A one-way send may move to another broker, and the policy of the absent one may be unknown.
+            // A one-way send moves to another broker or waits, and the policy of the absent one may be unknown.
             withPolicy = cluster.brokers().stream().filter((other) -> !other.isAbsent()).findFirst().orElse(withPolicy);
         }
 
@@ -180,7 +180,7 @@ public final class HandlerTable
     }
 
     /**
-     * A client keeps its route for 30 s, and a restart of the gateway may give the port to another broker.
+     * A client keeps its route for 30 s, and a setting or another cluster may give the port to another broker.
      */
     private static void checkBrokerName(final Request request)
     {
@@ -188,7 +188,7 @@ public final class HandlerTable
         if (!named.isEmpty() && !named.equals(request.broker().name()))
         {
             throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE, "This port now serves the broker " +
-                request.broker().name() + ": set perigee.gateway.brokers to keep the ports over restarts");
+                request.broker().name() + ": the next route has the port of the named one");
         }
     }
 

@@ -70,7 +70,10 @@ class GatewayCommandSystemTest
             Await.until(() -> console("brokers").text().contains(HOST + ":" + (port + 4)));
             assertEquals(List.of(), Stream.of(console("groups").text(), get(port + 6, "/metrics").text(),
                 Commands.run("groups", "-n", nameServer).out())
-                .flatMap(String::lines).filter((line) -> line.contains(SystemTopics.GATEWAY)).toList());
+                .flatMap(String::lines).filter((line) -> line.contains(SystemTopics.GATEWAY))
+                // The topic of that name has the ports.
+                .filter((line) -> !line.contains("topic=\"" + SystemTopics.GATEWAY) || line.contains("group="))
+                .toList());
 
             try (Socket socket = new Socket(HOST, port + 4))
             {
