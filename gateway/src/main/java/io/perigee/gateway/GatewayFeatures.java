@@ -38,6 +38,7 @@ final class GatewayFeatures
     final ClientTable clients;
     final HandlerTable requests;
     final Consuming consuming;
+    final Producing producing;
 
     GatewayFeatures(final GatewayContext context, final Loop loop, final Cluster cluster, final RemotingServer server)
     {
@@ -60,8 +61,9 @@ final class GatewayFeatures
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);
-        new Producing(loop, cluster, clients, consuming.retries()::route, (broker) -> consuming.at(broker).session(),
-            context.get(GatewayContext.LAST_VALUE_QUEUE)).addRequests(requests);
+        producing = new Producing(loop, cluster, clients, consuming.retries()::route,
+            (broker) -> consuming.at(broker).session(), context.get(GatewayContext.LAST_VALUE_QUEUE));
+        producing.addRequests(requests);
 
         final Traffic traffic = new Traffic(loop, cluster);
         traffic.addRequests(requests);

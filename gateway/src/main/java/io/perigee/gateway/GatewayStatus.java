@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param connectionCount on all ports.
  * @param requestCount    since the start.
  * @param oneWayRefusals  since the start, by the kind of request.
+ * @param oneWayWaiting   by broker: the one-way sends that wait for it.
  * @param producers       by broker and group.
  * @param consumers       by broker and group.
  * @param isStale         by broker: whether its consumers may be missing new messages.
@@ -25,7 +26,8 @@ import java.util.TreeMap;
  */
 public record GatewayStatus(
     int brokerCount, int connectionCount, long requestCount, Map<String, Long> oneWayRefusals,
-    List<Group> producers, List<Group> consumers, Map<String, Boolean> isStale, Map<String, Boolean> isAway)
+    Map<String, Integer> oneWayWaiting, List<Group> producers, List<Group> consumers, Map<String, Boolean> isStale,
+    Map<String, Boolean> isAway)
 {
     /**
      * A group of RocketMQ clients.
@@ -60,6 +62,6 @@ public record GatewayStatus(
         final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
             brokerCount, server.connectionCount(), features.requests.requestCount(), features.requests.oneWayRefusals(),
-            producers, consumers, isStale, isAway);
+            features.producing.heldCounts(), producers, consumers, isStale, isAway);
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.gateway.produce;
 
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.SendQueue;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
@@ -7,11 +8,13 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.loop.LoopDuty;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +48,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
     private final KeyRoutes keyRoutes;
     private final Consumer<Send> toOtherBroker;
     private final SilentBrokers.Silence silence;
+    private final HeldSends held;
     private long pendingBytes;
     private long lastConnectedNs;
 
@@ -55,6 +59,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         final GroupSession session,
         final SilentBrokers silentBrokers,
         final KeyRoutes keyRoutes,
+        final HeldSends held,
         final Consumer<Send> toOtherBroker)
     {
         super(publisher);
@@ -63,13 +68,19 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         this.toOtherBroker = toOtherBroker;
         this.loop = loop;
         this.broker = broker;
-        this.silence = silentBrokers.watch(broker, publisher);
+        this.silence = silentBrokers.watch(broker, publisher, this::hold);
+        this.held = held;
         this.lastConnectedNs = loop.nowNs();
         loop.add(this);
         loop.every(CHECK_INTERVAL_MS, this::expire);
         loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
         loop.beforeClose(() -> 0 == pendingBytes);
         loop.onClose(publisher::closeNow);
+    }
+
+    int heldCount()
+    {
+        return held.count();
     }
 
     void add(final Send send)
@@ -80,9 +91,17 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
             silence.fail(send, ErrorCode.BROKER_UNREACHABLE);
             return;
         }
-        if (pendingBytes > MAX_PENDING_BYTES)
+        if (pendingBytes > MAX_PENDING_BYTES && !send.hasWaited)
         {
             send.request.refuse(ResultCode.SYSTEM_BUSY, "Too many bytes wait for " + broker.name() + ": send later");
+            return;
+        }
+
+        final Refusal obstacle = held.obstacle(send);
+        if (null != obstacle)
+        {
+            held.onEnd(send);
+            hold(send, obstacle);
             return;
         }
 
@@ -91,7 +110,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         send.lookupCount = send.topicSends.lookupCount;
         send.startNs = loop.nowNs();
         pendingBytes += send.request.command().footprintBytes();
-        send.pausesClient = pendingBytes > PAUSE_BYTES;
+        send.pausesClient = pendingBytes > PAUSE_BYTES && !send.hasWaited;
         if (send.pausesClient)
         {
             send.request.connection().pause();
@@ -145,6 +164,17 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
     {
         try
         {
+            final Refusal obstacle = held.obstacle(send);
+            if (null != obstacle)
+            {
+                release(send);
+                hold(send, obstacle);
+                return REMOVED;
+            }
+            if (send.isUnchecked)
+            {
+                send.request.caller().at(broker).require(Right.WRITE, send.topic);
+            }
             if (!keyRoutes.place(send, send.topicSends.target))
             {
                 return awaitRoute(send);
@@ -173,6 +203,23 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
     {
         release(send);
         silence.refuse(send, code, send.topicSends.refusal(send, code));
+    }
+
+    /** A last value waits only for the broker of its key, or it would replace newer values later. */
+    private void hold(final Send send, final Refusal reason)
+    {
+        send.request.attempt(() ->
+        {
+            final PublishedTopic target = topicByName.computeIfAbsent(send.topic, newTopic).target;
+            if (keyRoutes.place(send, target) && broker != send.broker)
+            {
+                toOtherBroker.accept(send);
+            }
+            else
+            {
+                held.add(send, reason);
+            }
+        });
     }
 
     private long awaitRoute(final Send send)
@@ -223,6 +270,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
      */
     private Request release(final Send send)
     {
+        held.onEnd(send);
         send.topicSends.pendingCount--;
         pendingBytes -= send.request.command().footprintBytes();
         if (send.pausesClient)

@@ -12,7 +12,6 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +56,9 @@ final class KeyRoutes
             return true;
         }
 
-        if (!target.keepsLastValues() || LastValueQueue.NAMED == mode || send.keyedMessages().isEmpty())
+        final boolean keepsLastValues =
+            target.keepsLastValues() || send.broker.isAbsent() && routesByTopic.containsKey(send.topic);
+        if (!keepsLastValues || LastValueQueue.NAMED == mode || send.keyedMessages().isEmpty())
         {
             send.queueId = send.namedQueueId;
             return true;
@@ -100,15 +101,15 @@ final class KeyRoutes
     {
         if (null != broker)
         {
-            if (broker.isAbsent())
+            if (broker.isAbsent() && !send.mayWait)
             {
                 throw broker.absence();
             }
 
-            send.request.caller().at(broker).require(Right.WRITE, send.topic);
             send.isAtBrokerOfKey = broker != send.broker;
             send.broker = broker;
             send.queueId = queueId;
+            send.checkRight();
         }
         return null != broker;
     }

@@ -7,6 +7,7 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -21,6 +22,7 @@ import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -64,12 +66,15 @@ public final class Producing
         this.requestReply = new RequestReply(loop, cluster, sends::get);
         this.silentBrokers = new SilentBrokers(loop, cluster, this::add);
         final KeyRoutes keyRoutes = new KeyRoutes(loop, cluster, lastValueQueue);
+        final Budget heldBytes = new Budget(HeldSends.MAX_BYTES);
         cluster.onBroker((broker) ->
         {
             final GroupSession session = sessions.apply(broker);
             final DefaultPublisher sender =
                 new DefaultPublisher(cluster.client().context(), "", broker.name(), 0, true);
-            sends.put(broker, new GatewaySends(loop, broker, sender, session, silentBrokers, keyRoutes, this::add));
+            final HeldSends held = new HeldSends(loop, cluster, heldBytes, broker, this::add);
+            sends.put(
+                broker, new GatewaySends(loop, broker, sender, session, silentBrokers, keyRoutes, held, this::add));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }
@@ -88,6 +93,17 @@ public final class Producing
         requests.atBroker(RequestCode.RECALL_MESSAGE, Need.right(Right.WRITE, "topic"), this::onRecall);
         requests.atBroker(RequestCode.END_TRANSACTION, Need.right(Right.GROUPS, "producerGroup"),
             (request) -> transactions.get(request.broker()).onEnd(request));
+    }
+
+    /**
+     * The one-way sends that wait for a broker, by its name.
+     */
+    public Map<String, Integer> heldCounts()
+    {
+        final Map<String, Integer> counts = new TreeMap<>();
+        sends.forEach((broker, toBroker) -> counts.put(broker.name(), toBroker.heldCount()));
+
+        return counts;
     }
 
     private void onSend(final Request request)
@@ -118,16 +134,20 @@ public final class Producing
 
     private void addOrMove(final Send send)
     {
-        if (!silentBrokers.tryMove(silentBrokers.address(send)))
+        silentBrokers.address(send).isUnchecked = send.broker.isAbsent();
+        if (!silentBrokers.tryMove(send))
         {
-            checkRightIfAbsent(send.request, send.broker, send.topic);
             add(send);
         }
     }
 
     private void addAtOwnBroker(final Request request, final IncomingMessage message)
     {
-        checkRightIfAbsent(request, request.broker(), message.topic());
+        if (request.broker().isAbsent())
+        {
+            // A one-way send for an absent broker has so far passed the policy of another one.
+            request.caller().at(request.broker()).require(Right.WRITE, message.topic());
+        }
         if (SystemTopics.groupStart(message.topic()) > 0)
         {
             message.properties().remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
@@ -140,15 +160,6 @@ public final class Producing
         else
         {
             requestReply.onRequest(request, message);
-        }
-    }
-
-    /** A one-way send for an absent broker has so far passed the policy of another one. */
-    private static void checkRightIfAbsent(final Request request, final Broker broker, final String topic)
-    {
-        if (broker.isAbsent())
-        {
-            request.caller().at(broker).require(Right.WRITE, topic);
         }
     }
 

@@ -9,6 +9,7 @@ import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
+import io.perigee.protocol.access.Right;
 
 import java.util.List;
 
@@ -28,6 +29,13 @@ abstract class Send implements SendQueue.Entry
     boolean isAtBrokerOfKey;
     /** How often {@link SilentBrokers} may still pass it to another broker. */
     int remainingMoves;
+    /** Whether it is a plain one-way send, which {@link HeldSends} keeps through an outage. */
+    boolean mayWait;
+    boolean hasWaited;
+    /** Its place among all sends that may wait. */
+    long arrival;
+    /** Whether the policy of its broker has yet to admit it. */
+    boolean isUnchecked;
 
     /** The state of {@link GatewaySends}. */
     long startNs;
@@ -56,6 +64,19 @@ abstract class Send implements SendQueue.Entry
     {
         // A send is always due, because it moves as soon as its broker is found to be silent.
         return startNs;
+    }
+
+    /**
+     * Require the right to write at its broker. The policy of an absent broker may be unknown, so a send that can wait
+     * is checked afterwards. It has passed the policy of another broker.
+     */
+    final void checkRight()
+    {
+        isUnchecked = mayWait && broker.isAbsent();
+        if (!isUnchecked)
+        {
+            request.caller().at(broker).require(Right.WRITE, topic);
+        }
     }
 
     /**

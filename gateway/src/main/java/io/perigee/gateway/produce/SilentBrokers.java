@@ -13,12 +13,12 @@ import io.perigee.gateway.request.Request;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import io.perigee.protocol.Permission;
-import io.perigee.protocol.access.Right;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -29,7 +29,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  * timeout, but its keep-alives stop. Those of a broker that is only slow continue. An absent, drained or read-only
  * broker stays in the routes, so its sends are repeated too. The client moves a send, because the request does not
  * show whether a selector has chosen its queue. No client repeats a one-way send, so the gateway moves that itself,
- * unless it has keys.
+ * unless it has keys. One that stays waits in {@link HeldSends}.
  */
 final class SilentBrokers
 {
@@ -51,6 +51,7 @@ final class SilentBrokers
     /** Of one-way sends that wait for a route. */
     private int movingCount;
     private int nextTaker;
+    private long arrivalCount;
 
     SilentBrokers(final Loop loop, final Cluster cluster, final Consumer<Send> toOtherBroker)
     {
@@ -61,9 +62,10 @@ final class SilentBrokers
         loop.beforeClose(() -> 0 == movingCount);
     }
 
-    Silence watch(final Broker broker, final DefaultPublisher publisher)
+    /** @param hold takes the one-way sends that wait for the broker, with the reason. */
+    Silence watch(final Broker broker, final DefaultPublisher publisher, final BiConsumer<Send, Refusal> hold)
     {
-        final Silence silence = new Silence(broker, publisher);
+        final Silence silence = new Silence(broker, publisher, hold);
         silenceByBroker.put(broker.name(), silence);
         loop.every(CHECK_INTERVAL_MS, silence::check);
         return silence;
@@ -77,12 +79,14 @@ final class SilentBrokers
 
     /**
      * A send can name another broker than that of its port. If the client has moved it, its queue id is that of the
-     * first broker. Otherwise a restart of the gateway has changed the ports, and its key belongs to the named broker.
+     * first broker. Otherwise the ports have changed, and its key belongs to the named broker.
      */
     Send address(final Send send)
     {
         final Command command = send.request.command();
-        send.remainingMoves = command.isOneWay() && !send.hasKeys() ? silenceByBroker.size() : 0;
+        send.mayWait = command.isOneWay();
+        send.arrival = arrivalCount++;
+        send.remainingMoves = send.mayWait && !send.hasKeys() ? silenceByBroker.size() - 1 : 0;
         final Silence named = silenceByBroker.get(command.text("n", command.text("bname", "")));
         if (null == named || named.broker == send.broker)
         {
@@ -93,18 +97,14 @@ final class SilentBrokers
         {
             send.namedQueueId = -1;
         }
-        else if (send.remainingMoves > 0 && named.broker.isAbsent())
-        {
-            send.broker = named.broker;
-        }
-        else if (named.broker.isAbsent())
+        else if (named.broker.isAbsent() && !send.mayWait)
         {
             throw named.broker.absence();
         }
         else
         {
-            send.request.caller().at(named.broker).require(Right.WRITE, send.topic);
             send.broker = named.broker;
+            send.checkRight();
         }
 
         return send;
@@ -116,7 +116,7 @@ final class SilentBrokers
         final boolean moves = send.remainingMoves > 0 && send.broker.isAbsent();
         if (moves)
         {
-            silenceByBroker.get(send.broker.name()).move(send, send.broker.absence());
+            silenceByBroker.get(send.broker.name()).move(send, ErrorCode.BROKER_AWAY, send.broker.absence());
         }
 
         return moves;
@@ -129,15 +129,17 @@ final class SilentBrokers
         private final Map<String, CompletableFuture<List<BrokerInfo>>> routeByTopic = new HashMap<>();
         private final Broker broker;
         private final DefaultPublisher publisher;
+        private final BiConsumer<Send, Refusal> hold;
         private long checkCount;
         /** Not true during the failover of a Raft group, whose next leader stores the unanswered sends once. */
         private boolean isLasting;
         private boolean hasRedirected;
 
-        private Silence(final Broker broker, final DefaultPublisher publisher)
+        private Silence(final Broker broker, final DefaultPublisher publisher, final BiConsumer<Send, Refusal> hold)
         {
             this.broker = broker;
             this.publisher = publisher;
+            this.hold = hold;
         }
 
         boolean shouldMove(final Send send)
@@ -152,7 +154,7 @@ final class SilentBrokers
                 ErrorCode.BROKER_UNREACHABLE == code && isLasting ? broker.absence() : Refusals.of(code, broker.name());
             if (send.remainingMoves > 0)
             {
-                move(send, refusal);
+                move(send, code, refusal);
             }
             else if (shouldMove(send))
             {
@@ -160,7 +162,7 @@ final class SilentBrokers
             }
             else
             {
-                send.request.fail(refusal);
+                holdOrFail(send, code, refusal);
             }
         }
 
@@ -169,7 +171,7 @@ final class SilentBrokers
         {
             if (send.remainingMoves > 0 && (ErrorKind.OUTAGE == code.kind() || ErrorCode.TOPIC_NOT_FOUND == code))
             {
-                move(send, refusal);
+                move(send, code, refusal);
             }
             else if ((ErrorCode.BROKER_DRAINED == code || ErrorCode.TOPIC_NOT_WRITABLE == code) && canMove(send))
             {
@@ -177,12 +179,24 @@ final class SilentBrokers
             }
             else
             {
+                holdOrFail(send, code, refusal);
+            }
+        }
+
+        private void holdOrFail(final Send send, final ErrorCode code, final Refusal refusal)
+        {
+            if (send.mayWait && HeldSends.isOutage(code))
+            {
+                hold.accept(send, refusal);
+            }
+            else
+            {
                 send.request.fail(refusal);
             }
         }
 
-        /** The other brokers of the topic take turns. Without one, the send ends with the refusal. */
-        private void move(final Send send, final Refusal refusal)
+        /** The other brokers of the topic take turns. Without one, the send waits or ends with the refusal. */
+        private void move(final Send send, final ErrorCode code, final Refusal refusal)
         {
             movingCount++;
             route(send.topic).thenAccept((route) -> send.request.attempt(() ->
@@ -192,11 +206,12 @@ final class SilentBrokers
                     writableOthers(route).filter((other) -> !other.isLasting && !other.broker.isAbsent()).toList();
                 if (takers.isEmpty())
                 {
-                    throw refusal;
+                    holdOrFail(send, code, refusal);
+                    return;
                 }
 
                 send.broker = takers.get(Math.floorMod(nextTaker++, takers.size())).broker;
-                send.request.caller().at(send.broker).require(Right.WRITE, send.topic);
+                send.checkRight();
                 send.namedQueueId = -1;
                 send.remainingMoves--;
                 toOtherBroker.accept(send);

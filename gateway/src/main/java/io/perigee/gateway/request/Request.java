@@ -24,13 +24,13 @@ public final class Request
     private final Command command;
     private final Broker broker;
     private final RefusalLog refusalLog;
-    private final int heldBytes;
     private final int bodyLengthBytes;
     private final long startNs;
     private BiConsumer<Request, Command> observer = (request, response) -> {};
     private RequestUser caller;
     private Runnable refund = () -> {};
     private Runnable bytesRefund = () -> {};
+    private int heldBytes;
     private boolean isAnswered;
 
     Request(
@@ -113,6 +113,15 @@ public final class Request
     }
 
     /**
+     * Stop counting against the memory of the connection, for a request that waits within another limit.
+     */
+    public void detach()
+    {
+        connection.hold(-heldBytes);
+        heldBytes = 0;
+    }
+
+    /**
      * End the request; further calls have no effect. A one-way request needs this too, but nothing is sent for it.
      */
     public void reply(final Command response)
@@ -120,7 +129,7 @@ public final class Request
         if (!isAnswered)
         {
             isAnswered = true;
-            connection.hold(-heldBytes);
+            detach();
             final Command safe = command.isOneWay() ? null : MisreadErrors.replace(command, response);
             if (null != safe)
             {
@@ -221,7 +230,7 @@ public final class Request
         final Request copy = new Request(loop, connection, command, broker, refusalLog);
         copy.caller = caller;
         copy.isAnswered = true;
-        connection.hold(-heldBytes);
+        copy.detach();
         return copy;
     }
 

@@ -26,6 +26,8 @@ public final class GatewayMetrics
             .value(status.requestCount());
         out.metric("perigee_gateway_oneway_refused_total", "Refused one-way requests, of which clients do not learn.");
         status.oneWayRefusals().forEach((kind, count) -> out.series().label("kind", kind).value(count.longValue()));
+        out.metric("perigee_gateway_oneway_waiting", "One-way sends that wait for a broker in the gateway's memory.");
+        status.oneWayWaiting().forEach((broker, count) -> out.series().label("broker", broker).value(count.intValue()));
         writeGroups(out.metric("perigee_gateway_producers", "RocketMQ producers of a group."), status.producers());
         writeGroups(out.metric("perigee_gateway_consumers", "RocketMQ consumers of a group."), status.consumers());
     }

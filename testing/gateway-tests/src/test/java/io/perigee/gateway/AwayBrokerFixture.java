@@ -99,21 +99,27 @@ abstract class AwayBrokerFixture
     void assertOnlyOneWaySendsWithoutKeysMove() throws Exception
     {
         final long storedBefore = storedAtFirst();
-        final long refusedBefore = refusedOneWaySends();
+        final int waitingBefore = waitingOneWaySends();
         for (int i = 0; i < 2 * queues.size(); i++)
         {
             fixture.producer().sendOneway(new Message(topic, new byte[1]));
         }
         fixture.producer().sendOneway(new Message(topic, "", "key", new byte[1]), queues.get(2));
 
-        Await.until(() -> refusedOneWaySends() > refusedBefore && storedAtFirst() >= storedBefore + 2 * queues.size());
-        assertEquals(refusedBefore + 1, refusedOneWaySends());
+        Await.until(() -> waitingOneWaySends() > waitingBefore && storedAtFirst() >= storedBefore + 2 * queues.size());
+        assertEquals(waitingBefore + 1, waitingOneWaySends());
+        assertEquals(0, refusedOneWaySends());
         assertEquals(storedBefore + 2 * queues.size(), storedAtFirst());
     }
 
     long refusedOneWaySends()
     {
         return fixture.gateway().status().oneWayRefusals().getOrDefault("send", 0L);
+    }
+
+    int waitingOneWaySends()
+    {
+        return fixture.gateway().status().oneWayWaiting().get(SECOND);
     }
 
     long storedAtFirst()
