@@ -76,10 +76,10 @@ final class GatewayFeatures
         new Assignments(cluster, clients, settings).addRequests(requests);
         new ClusterAdmin(loop, cluster, brokerCalls, clients).addRequests(requests);
         new KeyValueAdmin(brokerCalls, settings).addRequests(requests);
-        new TopicAdmin(loop, cluster, settings).addRequests(requests);
+        new TopicAdmin(loop, cluster, brokerCalls, settings).addRequests(requests);
         new OffsetReports(clients, settings, consuming, traffic).addRequests(requests);
         new OffsetAdmin(groups, consuming).addRequests(requests);
         new ClientAdmin(loop, clients).addRequests(requests);
-        new MessageAdmin(cluster).addRequests(requests);
+        new MessageAdmin(cluster, brokerCalls).addRequests(requests);
     }
 }

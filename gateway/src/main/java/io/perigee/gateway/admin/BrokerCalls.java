@@ -9,6 +9,7 @@ import io.perigee.gateway.request.RequestUser;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -64,7 +65,33 @@ public final class BrokerCalls
             call, onAnswers);
     }
 
-    /** The same with the brokers and callers of earlier answers. */
+    /**
+     * Continue with a request only if a call succeeds at each of some other brokers. Clients make such a request at
+     * each broker, and would otherwise end with a part of the work. The results are not for the client.
+     */
+    void afterOthers(
+        final Request request, final List<Broker> brokers, final BiConsumer<Broker, Admin> call, final Runnable then)
+    {
+        final List<Answer<String>> others = new ArrayList<>();
+        for (final Broker broker : brokers)
+        {
+            if (broker.isAbsent() || broker.info().isAway())
+            {
+                throw broker.absence();
+            }
+            if (broker != request.broker())
+            {
+                others.add(new Answer<>(broker, request.caller(), ""));
+            }
+        }
+        again(request, others, (broker, admin) ->
+        {
+            call.accept(broker, admin);
+            return "";
+        }, (answers) -> then.run());
+    }
+
+    /** The same as {@link #each}, with the brokers and callers of earlier answers. */
     <T> void again(
         final Request request,
         final List<? extends Answer<?>> earlier,

@@ -1,7 +1,6 @@
 package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.StoredMessage;
 import io.perigee.gateway.cluster.Broker;
@@ -30,10 +29,12 @@ public final class MessageAdmin
     public static final long MAX_FOUND_BYTES = 8 * 1024 * 1024;
 
     private final Cluster cluster;
+    private final BrokerCalls calls;
 
-    public MessageAdmin(final Cluster cluster)
+    public MessageAdmin(final Cluster cluster, final BrokerCalls calls)
     {
         this.cluster = cluster;
+        this.calls = calls;
     }
 
     public void addRequests(final HandlerTable requests)
@@ -42,7 +43,10 @@ public final class MessageAdmin
         requests.atBroker(RequestCode.VIEW_MESSAGE_BY_ID, Need.USER, MessageAdmin::onView);
     }
 
-    /** Clients ignore the error of one broker, and would report the messages of the others as all of that key. */
+    /**
+     * Clients drop the error of a broker, and would report the messages of the others as all of that key. So the search
+     * fails at each broker if it fails at one, and only the log of the gateway has the reason.
+     */
     private void onSearch(final Request request)
     {
         if (request.command().isTrue("_UNIQUE_KEY_QUERY"))
@@ -51,16 +55,14 @@ public final class MessageAdmin
             return;
         }
 
-        cluster.routeSoFar(request.command().text("topic"), (code, route) -> request.attempt(() ->
+        final Command query = request.command();
+        cluster.route(query.text("topic"), (code, route) -> request.attempt(() ->
         {
-            for (final BrokerInfo info : route)
-            {
-                if (info.isAway() || cluster.broker(info.name()).isAbsent())
-                {
-                    throw cluster.broker(info.name()).absence();
-                }
-            }
-            answerSearch(request);
+            final List<Broker> brokers = ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code ?
+                route.stream().map((info) -> cluster.broker(info.name())).toList() : calls.all();
+            calls.afterOthers(request, brokers,
+                (broker, admin) -> Errors.ignore(ErrorCode.TOPIC_NOT_FOUND, () -> search(admin, broker, query)),
+                () -> answerSearch(request));
         }));
     }
 

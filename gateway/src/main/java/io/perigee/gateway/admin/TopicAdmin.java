@@ -41,11 +41,13 @@ public final class TopicAdmin
         "CHECKPOINT_TOPIC");
 
     private final RouteChanges routes;
+    private final BrokerCalls calls;
     private final StoredSettings tables;
 
-    public TopicAdmin(final Loop loop, final Cluster cluster, final StoredSettings tables)
+    public TopicAdmin(final Loop loop, final Cluster cluster, final BrokerCalls calls, final StoredSettings tables)
     {
         this.routes = new RouteChanges(loop, cluster);
+        this.calls = calls;
         this.tables = tables;
     }
 
@@ -122,7 +124,14 @@ public final class TopicAdmin
             });
     }
 
+    /** Tools delete at one broker after the other, and stop at an error. The rest of the topic would get its keys. */
     private void onDelete(final Request request)
+    {
+        final String topic = request.command().text("topic");
+        calls.afterOthers(request, calls.all(), (broker, admin) -> find(admin, topic), () -> delete(request));
+    }
+
+    private void delete(final Request request)
     {
         final String topic = request.command().text("topic");
         final SettingsTable table = tables.at(request.broker());
