@@ -10,8 +10,10 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.BatchBuilder;
 import io.perigee.journal.record.RecordLayout;
@@ -22,9 +24,9 @@ import org.agrona.DirectBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -33,7 +35,7 @@ import java.util.stream.IntStream;
 final class BatchSend extends Send
 {
     private static final int MAX_MESSAGES = 65_536;
-    /** Wrong ids do less harm than a timeout, after which the client sends the batch again. */
+    /** Missing ids do less harm than a timeout, after which the client sends the batch again. */
     private static final long LOOKUP_WAIT_MS = 500;
 
     private final Loop loop;
@@ -46,8 +48,9 @@ final class BatchSend extends Send
     private final long bornTimestampMs;
     private final String uniqueId;
     private int maxMessageLength;
-    /** Of the segment that begins within the batch; 0 for none. */
-    private long segmentPosition;
+    /** Where a segment may begin within the batch, and the result of the lookup of a message there. */
+    private long boundary;
+    private ErrorCode boundaryStatus = ErrorCode.MESSAGE_NOT_FOUND;
 
     BatchSend(
         final Request request,
@@ -115,11 +118,15 @@ final class BatchSend extends Send
             return;
         }
 
-        final CompletableFuture<MessageLocation> lookup = sessions.apply(broker).messageAt(last & -alignment);
+        boundary = last & -alignment;
+        final CompletableFuture<MessageLocation> lookup = sessions.apply(broker).messageAt(boundary);
         loop.after(LOOKUP_WAIT_MS, () -> lookup.complete(null));
         lookup.whenComplete((found, failure) ->
         {
-            segmentPosition = null == found ? 0 : found.position();
+            // A batch that no slave has confirmed may not be readable yet.
+            final boolean isRefused = null != failure && ResultCode.SUCCESS == response.code();
+            boundaryStatus =
+                null != found ? ErrorCode.OK : isRefused ? Futures.code(failure) : ErrorCode.OUTCOME_UNKNOWN;
             super.answer(response, queueOffset, position, lengthBytes);
         });
     }
@@ -127,15 +134,35 @@ final class BatchSend extends Send
     @Override
     void describe(final Command response, final long queueOffset, final long position)
     {
-        final StringJoiner ids = new StringJoiner(",");
-        long next = position;
-        for (final int length : storedLengths)
+        final String ids = positions(position, storedLengths, boundary, boundaryStatus).stream()
+            .map(broker::messageId).collect(Collectors.joining(","));
+        response.with("msgId", ids).with("queueOffset", queueOffset).with("transactionId", uniqueId);
+    }
+
+    /**
+     * The positions of the messages, as far as they are certain.
+     *
+     * @param status OK if a message starts at the boundary, and MESSAGE_NOT_FOUND if none does.
+     */
+    static List<Long> positions(final long first, final int[] lengths, final long boundary, final ErrorCode status)
+    {
+        final List<Long> positions = new ArrayList<>(lengths.length);
+        long next = first;
+        for (final int length : lengths)
         {
-            next = next + length > segmentPosition ? Math.max(next, segmentPosition) : next;
-            ids.add(broker.messageId(next));
+            if (next != first && next + length > boundary && ErrorCode.MESSAGE_NOT_FOUND != status)
+            {
+                if (ErrorCode.OK != status)
+                {
+                    break;
+                }
+                next = Math.max(next, boundary);
+            }
+            positions.add(next);
             next += length;
         }
-        response.with("msgId", ids).with("queueOffset", queueOffset).with("transactionId", uniqueId);
+
+        return positions;
     }
 
     /** Build the batch record as the broker has. */
