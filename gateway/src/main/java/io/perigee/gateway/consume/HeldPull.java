@@ -8,8 +8,10 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.Filter;
+import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.QueueReadAhead;
+import io.perigee.protocol.ErrorCode;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +63,7 @@ final class HeldPull
     /** Of the queue when the pull came, unless it waits for new messages. */
     private long endOffset = Long.MAX_VALUE;
     private long resetDueNs;
+    private boolean hasSoughtGroup;
     private boolean awaitsBroker;
     private boolean isOver;
 
@@ -236,7 +239,13 @@ final class HeldPull
     {
         final boolean isStart = 0 == offset && (!hasGroup || !groupQueue.hasOffset()) && !client.hasPulled();
         final boolean needsAll = has(LITE) || pulls.locks.isLocked(request.broker(), key.group(), key.queue());
-        if (!isStart && hasGroup && (needsAll || client.mayHaveFormerLock(pulls.loop.nowNs())) && !reader.skipsGaps())
+        final boolean mayNeedAll = (needsAll || client.mayHaveFormerLock(pulls.loop.nowNs())) && !reader.skipsGaps();
+        if (mayNeedAll && null == groupQueue && !hasSoughtGroup && groups.members(key.group()).isEmpty())
+        {
+            seekGroup();
+            return;
+        }
+        if (!isStart && hasGroup && mayNeedAll)
         {
             awaitOperator();
             return;
@@ -246,6 +255,24 @@ final class HeldPull
             reader.reportRemoved(key.group());
         }
         moveTo(reader.movedOffset());
+    }
+
+    /** Before the first heartbeat at this gateway, only a stored offset shows that a pull belongs to a group. */
+    private void seekGroup()
+    {
+        hasSoughtGroup = true;
+        await(groups.session().committed(key.group(), key.queue()).handle((stored, failure) ->
+        {
+            if (null != failure && ErrorCode.GROUP_NOT_FOUND != Futures.code(failure))
+            {
+                throw Futures.cause(failure);
+            }
+            if (null == failure && GroupOffset.NONE != stored.queueOffset())
+            {
+                groupQueue = groups.resume(request, key.group(), key.queue(), offset, true);
+            }
+            return stored;
+        }));
     }
 
     /** The client first gets the offset after the messages that do not match, so that it commits that. */

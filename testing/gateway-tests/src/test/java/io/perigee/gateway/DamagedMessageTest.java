@@ -75,7 +75,7 @@ class DamagedMessageTest
         try (GatewayFixture fixture = keepLittle(data, (gateway) -> gateway.noticeHandler(notices::add));
             RawConsumer consumer = new RawConsumer(fixture))
         {
-            missMessages(fixture, consumer);
+            missMessages(fixture, consumer, 1);
             consumer.raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET));
             final Map<String, Object> lock = Map.of("consumerGroup", consumer.group, "clientId", "raw",
                 "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0)));
@@ -98,7 +98,7 @@ class DamagedMessageTest
             keepLittle(data, (gateway) -> gateway.client().nanoClock(() -> System.nanoTime() + aheadNs.get()));
             RawConsumer consumer = new RawConsumer(fixture))
         {
-            missMessages(fixture, consumer);
+            missMessages(fixture, consumer, 1);
             fixture.restartGateway();
             consumer.raw.close();
             consumer.raw = fixture.rawBroker();
@@ -116,6 +116,25 @@ class DamagedMessageTest
         }
     }
 
+    /** A consumer that has finished no message commits nothing with its pulls, and its heartbeat can be 30 s late. */
+    @Test
+    void shouldWaitAtRemovedMessagesBeforeTheFirstHeartbeat(@TempDir final Path data) throws Exception
+    {
+        try (GatewayFixture fixture = keepLittle(data, (gateway) -> {});
+            RawConsumer consumer = new RawConsumer(fixture))
+        {
+            missMessages(fixture, consumer, 0);
+            fixture.restartGateway();
+            consumer.raw.close();
+            consumer.raw = fixture.rawBroker();
+
+            final Command refused = consumer.raw.call(consumer.pull(0));
+            assertTrue(refused.remark().contains("perigee groups skip " + consumer.group), refused.remark());
+            assertEquals(
+                ResultCode.PULL_OFFSET_MOVED, consumer.raw.call(consumer.pull(0).with("consumerGroup", "new")).code());
+        }
+    }
+
     private static GatewayFixture keepLittle(final Path data, final Consumer<GatewayContext> gatewaySetup)
     {
         return new GatewayFixture((server) -> server.set(JournalContext.DIRECTORY, data)
@@ -124,12 +143,13 @@ class DamagedMessageTest
             gatewaySetup);
     }
 
-    /** The group commits the first message, and retention removes the second. */
-    private static void missMessages(final GatewayFixture fixture, final RawConsumer consumer) throws Exception
+    /** The group commits an offset, and retention removes the first two messages. */
+    private static void missMessages(final GatewayFixture fixture, final RawConsumer consumer, final long committed)
+        throws Exception
     {
         consumer.join("CONSUME_PASSIVELY");
         consumer.produce("a", "a");
-        assertEquals(ResultCode.SUCCESS, consumer.commit(1));
+        assertEquals(ResultCode.SUCCESS, consumer.commit(committed));
         Await.until(() ->
         {
             consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
