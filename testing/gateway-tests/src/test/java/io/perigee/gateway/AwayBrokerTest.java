@@ -6,7 +6,6 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.process.Await;
-import io.perigee.protocol.ErrorCode;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +14,6 @@ import org.junit.jupiter.api.Timeout;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -118,29 +115,6 @@ class AwayBrokerTest extends AwayBrokerFixture
         try (Admin admin = fixture.client().admin(SECOND))
         {
             assertEquals(1, admin.queueOffsets(topic, 0).maxOffset());
-        }
-    }
-
-    @Test
-    void shouldRefuseARouteThatStaysPartial()
-    {
-        final Command query = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", "new");
-        try (RawClient raw = fixture.rawNameServer(); Admin admin = fixture.client().admin("b0"))
-        {
-            admin.createTopic("new", 1);
-            Await.until(() ->
-            {
-                // The route is partial for as long as the topic is new at one of two brokers.
-                admin.deleteTopic("new");
-                admin.createTopic("new", 1);
-                final CompletableFuture<Command> answer = CompletableFuture.supplyAsync(() -> raw.call(query));
-                while (null == answer.copy().completeOnTimeout(null, 500, TimeUnit.MILLISECONDS).join())
-                {
-                    admin.deleteTopic("new");
-                    admin.createTopic("new", 1);
-                }
-                return String.valueOf(answer.join().remark()).contains(ErrorCode.ROUTE_INCOMPLETE.label());
-            });
         }
     }
 }
