@@ -106,7 +106,8 @@ abstract class AwayBrokerFixture
         }
         fixture.producer().sendOneway(new Message(topic, "", "key", new byte[1]), queues.get(2));
 
-        Await.until(() -> waitingOneWaySends() > waitingBefore && storedAtFirst() >= storedBefore + 2 * queues.size());
+        Await.until(() -> waitingOneWaySends() + refusedOneWaySends() + storedAtFirst() >
+            waitingBefore + storedBefore + 2 * queues.size());
         assertEquals(waitingBefore + 1, waitingOneWaySends());
         assertEquals(0, refusedOneWaySends());
         assertEquals(storedBefore + 2 * queues.size(), storedAtFirst());
