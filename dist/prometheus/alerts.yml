@@ -197,6 +197,18 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "Consumers at {{ $labels.instance }} may miss new messages of {{ $labels.broker }}."}
+      - alert: PerigeeGatewayOneWayWaiting
+        expr: perigee_gateway_oneway_waiting > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "One-way sends wait for {{ $labels.broker }} at {{ $labels.instance }}. Do not stop it."}
+      - alert: PerigeeGatewayOneWayLost
+        expr: |
+          increase(perigee_gateway_oneway_refused_total{kind="send"}[1d]) > 0
+          or (perigee_gateway_oneway_refused_total{kind="send"} > 0
+            unless perigee_gateway_oneway_refused_total{kind="send"} offset 1d)
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has refused one-way sends, and their producers get no error."}
 
   - name: perigee-relays
     rules:
