@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.shared.Gap;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -46,6 +48,7 @@ public final class Subscription implements Cloneable
     private Boolean decompress;
     /** Null leaves the choice to the listener and the client's setting. */
     private Set<Gap> skippedGaps;
+    private Function<String, HeldKeys> heldKeys;
     private boolean isInLogOrder;
     private Bookmark bookmark;
     private WindowMapper windowMapper;
@@ -513,6 +516,26 @@ public final class Subscription implements Cloneable
     public Set<Gap> skippedGaps()
     {
         return skippedGaps;
+    }
+
+    /**
+     * Track the keys of last values beyond the life of one subscriber, whatever the listener overrides.
+     *
+     * @param ofTopic returns null if the application discards its values at the start of a snapshot.
+     * @return this.
+     */
+    @Internal
+    public Subscription heldKeys(final Function<String, HeldKeys> ofTopic)
+    {
+        heldKeys = ofTopic;
+        return this;
+    }
+
+    /** The keys that the application holds, by topic; null if none were set. */
+    @Internal
+    public Function<String, HeldKeys> heldKeys()
+    {
+        return heldKeys;
     }
 
     /**

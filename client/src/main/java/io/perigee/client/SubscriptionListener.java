@@ -69,6 +69,9 @@ public interface SubscriptionListener
      * subscriber starts to read a queue, and again if the subscriber may have missed a change: after
      * {@link #onOffsetMoved} or {@link #onMessageDamaged}, or if the broker has removed the record of a key's deletion
      * before the subscriber read it.
+     * <p>
+     * Unless the listener overrides this method, the subscriber stores the keys that it has delivered. Each of them
+     * that a snapshot omits then reaches the handler as a deletion, before {@link #onSnapshotEnd}.
      */
     default void onSnapshotStart(final String topic, final int queueId)
     {

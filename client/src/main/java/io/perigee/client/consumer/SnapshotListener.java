@@ -13,7 +13,8 @@ public interface SnapshotListener
 {
     /**
      * Called when the last-value snapshot of a queue starts. The snapshot omits deleted keys, so the application should
-     * discard the values that it holds for that queue.
+     * discard the values that it holds for that queue. Unless this method is overridden, the consumer delivers a
+     * deletion for each key that it has delivered before, and that the snapshot omits.
      */
     default void onSnapshotStart(final MessageQueue queue)
     {

@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 public final class TagProperty
 {
     private static final byte[] NAME = MessageConst.PROPERTY_TAGS.getBytes(StandardCharsets.UTF_8);
+    /** The bytes of the property before its value. */
+    static final int PREFIX_LENGTH = NAME.length + 2 * Short.BYTES;
 
     private TagProperty()
     {
@@ -33,7 +35,7 @@ public final class TagProperty
         int value;
         while (PropertiesCodec.NOT_FOUND != (value = find(buffer, 0, rest)))
         {
-            final int start = value - NAME.length - 2 * Short.BYTES;
+            final int start = value - PREFIX_LENGTH;
             final int end = value + PropertiesCodec.valueLength(buffer, value);
             buffer.putBytes(start, buffer, end, rest - end);
             rest -= end - start;

@@ -11,6 +11,7 @@ import io.perigee.client.internal.classic.consumer.dispatch.ConcurrentDispatcher
 import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Gap;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.client.internal.shared.OrderlyLeases;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.common.consumer.ConsumeFromWhere;
@@ -44,7 +45,10 @@ final class GroupSubscription
     private final String strategyName;
     private final boolean isBroadcasting;
     private final boolean readsRetries;
+    private final boolean takesSnapshotStarts;
     private final Set<Gap> skippedGaps;
+    /** By the names of broker and topic. They outlast the subscribers, which each change of the topics replaces. */
+    private final Map<List<String>, HeldKeys> heldKeys = new HashMap<>();
     private final ConsumeFromWhere fromWhere;
     private final long fromTimestampMs;
     private final QueueAllocation allocation;
@@ -71,8 +75,9 @@ final class GroupSubscription
         this.group = settings.getConsumerGroup();
         this.readsRetries = settings.readsRetries();
         this.skippedGaps = new HashSet<>(skippedGaps(settings, dispatcher, context));
-        if (null != settings.snapshotListener() &&
-            !FaultReporter.ignores(SnapshotListener.class, settings.snapshotListener(), "onSnapshotStart"))
+        this.takesSnapshotStarts = null != settings.snapshotListener() &&
+            !FaultReporter.ignores(SnapshotListener.class, settings.snapshotListener(), "onSnapshotStart");
+        if (takesSnapshotStarts)
         {
             skippedGaps.add(Gap.LAST_VALUES);
         }
@@ -174,7 +179,8 @@ final class GroupSubscription
     {
         final Subscription ofBroker =
             subscription(topics).broker(brokerName).returnsCredit(true).decompress(false).tracksMinOffsets(true)
-                .skipGaps(skippedGaps);
+                .skipGaps(skippedGaps).heldKeys((topic) -> takesSnapshotStarts ?
+                null : heldKeys.computeIfAbsent(List.of(brokerName, topic), (names) -> new HeldKeys()));
         // Until then the start can throw, and so can each pull from a queue that the application has chosen.
         ofBroker.topics().forEach((topic) -> topic.isRefusedAlone(() -> isStarted && !isAssigned()));
         if (!isBroadcasting)

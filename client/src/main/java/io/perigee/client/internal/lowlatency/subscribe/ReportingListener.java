@@ -4,6 +4,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Gap;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
 
@@ -28,11 +29,16 @@ public final class ReportingListener implements SubscriptionListener
         this.reporter = reporter;
     }
 
-    /** An equal subscription whose ignored errors are logged. */
+    /** An equal subscription whose ignored errors are logged, and whose ignored snapshots delete keys. */
     public static Subscription wrap(final Subscription subscription, final FaultReporter reporter)
     {
+        final Subscription copy = subscription.copy();
+        if (null == subscription.heldKeys())
+        {
+            copy.heldKeys((topic) -> takes(subscription.listener(), Gap.LAST_VALUES) ? null : new HeldKeys());
+        }
         return FaultReporter.NONE == reporter ?
-            subscription : subscription.copy().listener(new ReportingListener(subscription.listener(), reporter));
+            copy : copy.listener(new ReportingListener(subscription.listener(), reporter));
     }
 
     /** Whether the application's listener overrides the method that reports a kind of gap. */

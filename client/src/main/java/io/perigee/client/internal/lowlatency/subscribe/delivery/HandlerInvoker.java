@@ -8,6 +8,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.shared.GuardedHandler;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordView;
 import io.perigee.transport.session.SessionTracer;
@@ -171,6 +172,10 @@ public final class HandlerInvoker
 
         final int keptLength = isSelected && keepsMessages ? length : 0;
         pull.onKept(keptLength);
+        if (isSelected)
+        {
+            trackKey(queue, view);
+        }
         if (pull.id() == pullId)
         {
             queue.keys().onValue(queueOffset);
@@ -179,9 +184,36 @@ public final class HandlerInvoker
         return true;
     }
 
+    /** The same for a tombstone of {@link HeldKeys}. The broker has not sent it, so it takes none of its credit. */
+    boolean onTombstone(final PullCursor queue, final RecordView tombstone)
+    {
+        if (isSelected(queue, tombstone))
+        {
+            if (!invoke(tombstone))
+            {
+                return false;
+            }
+            final int keptLength = keepsMessages ? tombstone.length() : 0;
+            queue.pull().onKept(keptLength);
+            queue.pull().onConsumed(-keptLength);
+        }
+        trackKey(queue, tombstone);
+        return true;
+    }
+
+    private static void trackKey(final PullCursor queue, final RecordView message)
+    {
+        final HeldKeys keys = queue.selection().heldKeys();
+        if (null != keys)
+        {
+            keys.onMessage(message, queue.pull().keptBytes());
+        }
+    }
+
     private static boolean takesAll(final PullCursor queue)
     {
-        return !queue.keys().isWatchList() && queue.selection().tags().acceptsAll();
+        return !queue.keys().isWatchList() && queue.selection().tags().acceptsAll() &&
+            null == queue.selection().heldKeys();
     }
 
     private static boolean isSelected(final PullCursor queue, final RecordView message)
@@ -214,6 +246,7 @@ public final class HandlerInvoker
                 }
                 keptLength = keepsMessages ? length : 0;
                 onHandled(queue, queueOffset, position, keptLength);
+                trackKey(queue, message);
             }
             else if (holdsPosition(queue))
             {

@@ -12,7 +12,9 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.shared.Gap;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
 import io.perigee.protocol.RecordPartDecoder;
@@ -80,6 +82,8 @@ public final class QueueStream extends PullStream<QueueSubscription>
         this.direct = new DirectReader(this, subscription, topics, membership);
         Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
             .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
+        Stream.of(topics.topics()).filter((topic) -> topic.readsLastValues() && null != subscription.heldKeys())
+            .forEach((topic) -> topic.heldKeys(subscription.heldKeys().apply(topic.name())));
     }
 
     private QueueStream(final QueueStream master)
@@ -258,6 +262,11 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return FrameAction.CONTINUE;
         }
+        final HeldKeys held = queue.topic().heldKeys();
+        if (null != held && 1 == mark.isEnd() && !tryDeleteUnconfirmed(queue, held, mark.queueOffset()))
+        {
+            return FrameAction.ABORT;
+        }
         if (!queue.onSnapshotMark(1 == mark.isEnd(), mark.queueOffset()))
         {
             return refuseFrame(SnapshotMarkDecoder.TEMPLATE_ID);
@@ -265,6 +274,10 @@ public final class QueueStream extends PullStream<QueueSubscription>
 
         if (0 == mark.isEnd())
         {
+            if (null != held)
+            {
+                held.onSnapshotStart(queue.queueId(), queue.topic().queueCount());
+            }
             subscription.listener().onSnapshotStart(queue.topic().name(), queue.queueId());
             return FrameAction.CONTINUE;
         }
@@ -275,6 +288,22 @@ public final class QueueStream extends PullStream<QueueSubscription>
         subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
         // So that the caller of the poll can see the state at the end of the snapshot.
         return FrameAction.BREAK;
+    }
+
+    /** Returns false if the poll takes no more messages, or the handler has moved the queue. */
+    private boolean tryDeleteUnconfirmed(final QueueSubscription queue, final HeldKeys held, final long endOffset)
+    {
+        final long pullId = queue.pull().id();
+        RecordView tombstone;
+        while (null != (tombstone = held.nextTombstone(
+            queue.topic().topicId(), queue.queueId(), Math.max(0, endOffset - 1), context.epochClock().time())))
+        {
+            if (!invoker.onTombstone(queue, tombstone) || queue.pull().id() != pullId)
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     static int frameLimit(final int messageLimit)

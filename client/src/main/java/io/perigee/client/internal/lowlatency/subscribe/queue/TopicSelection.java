@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
@@ -18,6 +19,7 @@ public class TopicSelection
 
     private final TopicFilter filter;
     private final TagFilter tags;
+    private HeldKeys heldKeys;
     private final long[] tagHashes;
     private final int filterId;
     /** Null until a session sends the filter, which many selections can share. */
@@ -63,6 +65,17 @@ public class TopicSelection
     public TagFilter tags()
     {
         return tags;
+    }
+
+    /** Null unless it reads last values for an application that ignores the start of a snapshot. */
+    public HeldKeys heldKeys()
+    {
+        return heldKeys;
+    }
+
+    public void heldKeys(final HeldKeys keys)
+    {
+        heldKeys = keys;
     }
 
     public boolean needsTagList()
