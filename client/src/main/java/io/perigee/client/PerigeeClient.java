@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.lowlatency.admin.CreatingRoutes;
 import io.perigee.client.internal.lowlatency.admin.DefaultAdmin;
+import io.perigee.client.internal.lowlatency.admin.LastValueLookup;
 import io.perigee.client.internal.lowlatency.processor.DefaultProcessor;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.client.internal.lowlatency.request.DefaultRequester;
@@ -36,7 +37,6 @@ import io.perigee.protocol.ServiceNames;
 import io.perigee.transport.TransportException;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -331,22 +331,21 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Get the last message with a key from a topic that keeps last values. The call blocks: it queries each broker of
-     * the topic, and keeps those sessions for a minute. Any thread may call it.
+     * Get the last message with a key from a topic that keeps last values. The call blocks: it queries the broker of
+     * the key, and keeps that session for a minute. Any thread may call it.
      *
      * @param key     the message's whole keys field, of 1 to 1,024 bytes.
      * @param timeout for each answer.
-     * @return null if the key has no value; the newest one if several brokers have one.
-     * @throws PerigeeException if the topic keeps no last values, or one of its brokers does not answer.
+     * @return null if the key has no value.
+     * @throws PerigeeException if the topic keeps no last values, or the broker of the key does not answer.
      */
     public StoredMessage lastValue(final String topic, final String key, final Duration timeout)
     {
         try (Admin routes = admin())
         {
-            return routes.timeout(timeout).brokers(NameChecks.checkTopic(topic)).stream()
-                .map((broker) -> adminAgent().ask(broker.name(), timeout, (at) -> at.lastValue(topic, key)))
-                .filter(Objects::nonNull)
-                .max(Comparator.comparingLong((value) -> value.record().storeTimestampMs())).orElse(null);
+            return LastValueLookup.find(context, topic, key,
+                routes.timeout(timeout).brokers(NameChecks.checkTopic(topic)),
+                (broker) -> adminAgent().ask(broker, timeout, (at) -> at.lastValue(topic, key)));
         }
     }
 

@@ -52,6 +52,12 @@ public final class KeyRoute
         return queues.isEmpty();
     }
 
+    /** The route must not be empty. */
+    public Queue queueOf(final String key)
+    {
+        return select(key, queues);
+    }
+
     /** Allocates nothing. The route must not be empty. */
     public Queue queueOf(final DirectBuffer key, final int offset, final int length)
     {

@@ -145,6 +145,29 @@ class KeysAtSeveralBrokersTest
         }
     }
 
+    @PerigeeSimulation(topics = "prices:2:last-values", brokers = 2, replicas = 1)
+    void shouldLookUpTheKeysOfOneBrokerWhileTheOtherIsAway(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            // The keys "a" and "e" have queue 1 of b0.
+            shop.producer.send(price("a"));
+            assertEquals("b1", shop.producer.send(price("b")).getMessageQueue().getBrokerName());
+            cluster.advance(Duration.ofSeconds(2));
+            cluster.kill(cluster.leader("b1"));
+            assertEquals(1, client.lastValue(PRICES, "a", TIMEOUT).record().bodyLength());
+            assertNull(client.lastValue(PRICES, "e", Duration.ofSeconds(1)));
+
+            cluster.restart(cluster.nameServerNode());
+            cluster.advance(Duration.ofSeconds(5));
+            assertEquals("a", shop.producer.lastValue(PRICES, "a").getKeys());
+            assertNull(client.lastValue(PRICES, "e", TIMEOUT));
+            assertEquals(ErrorCode.BROKER_AWAY,
+                assertThrows(PerigeeException.class, () -> client.lastValue(PRICES, "b", TIMEOUT)).code());
+        }
+    }
+
     private static void assertStops(final SimulatedCluster cluster, final Runnable poll)
     {
         assertEquals(ErrorCode.KEY_AT_OTHER_BROKER, assertThrows(PerigeeException.class, () ->
