@@ -38,7 +38,7 @@ groups:
           or (perigee_security_mode{mode!="off"} unless on (instance) perigee_credentials_expiry_time_seconds)
           or (perigee_term unless (perigee_leader and perigee_disk_free_bytes and perigee_disk_size_bytes > 0
             and perigee_disk_full and perigee_replica_short_log and perigee_record_awaited
-            and perigee_log_segments_removed_early_total and perigee_errors_total
+            and perigee_log_held_by_service and perigee_log_segments_removed_early_total and perigee_errors_total
             and perigee_corrupt_records_total and perigee_repaired_records_total
             and perigee_reader_waiting and perigee_reader_skipped_messages_total
             and perigee_transactions_age_seconds and perigee_transactions_given_up_total))
@@ -89,6 +89,11 @@ groups:
         expr: perigee_disk_full > 0
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} refuses messages. Free some space, or run 'perigee broker trim'."}
+      - alert: PerigeeLogHeldByService
+        expr: perigee_log_held_by_service > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Retention of {{ $labels.instance }} waits for a service. Its log names the fix (PG-2131)."}
       - alert: PerigeeShortLog
         expr: perigee_replica_short_log > 0
         for: 1m
@@ -188,7 +193,9 @@ groups:
       - alert: PerigeeServiceSnapshotExpired
         expr: perigee_service_snapshot_expired > 0
         labels: {severity: critical}
-        annotations: {summary: "Service {{ $labels.service }} may have its state in memory only. Do not stop it."}
+        annotations:
+          summary: "Service {{ $labels.service }} may have its state in memory only. Do not stop it."
+          description: "If it has stopped, 'perigee groups skip' gives up the inputs that it has missed."
 
   - name: perigee-gateways
     rules:

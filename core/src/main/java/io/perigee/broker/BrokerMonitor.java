@@ -122,6 +122,12 @@ public final class BrokerMonitor
         return ctx.replica().isLogShort;
     }
 
+    /** Whether retention waits for the snapshot of a service. */
+    public boolean isHeldByService()
+    {
+        return ctx.replica().isHeldByService;
+    }
+
     /** Whether a damaged record waits for an absent replica, or for the restore of its file. */
     public boolean awaitsRepair()
     {

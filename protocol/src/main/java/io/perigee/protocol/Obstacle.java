@@ -28,7 +28,11 @@ public enum Obstacle
     SHORT_LOG("short log", "the replica lacks old messages that its master or leader keeps; give it the same " +
         "retention, and start it with an empty directory", ErrorCode.OK),
     /** Admins and clients in shared memory continue. */
-    NO_USERS("no users", "the policy admits no user, as after a restore; run 'access apply'", ErrorCode.ACCESS_DENIED);
+    NO_USERS("no users", "the policy admits no user, as after a restore; run 'access apply'", ErrorCode.ACCESS_DENIED),
+    /** Sends continue until the disk is full. */
+    HELD_BY_SERVICE("held by a service", "retention waits, because the state of a service cannot be copied; the " +
+        "broker's log names the service and the cause. Start the service, give damaged inputs up with 'groups skip', " +
+        "or its state with 'topics delete NAME%progress'", ErrorCode.SERVICE_HOLDS_LOG);
 
     private final String label;
     private final String sentence;

@@ -45,6 +45,8 @@ public final class ReplicaState
     public volatile long ignoredClockMs;
     /** Whether the log lacks old messages that its master or leader keeps. Housekeeping. */
     public volatile boolean isLogShort;
+    /** Whether retention waits for the snapshot of a service. Housekeeping. */
+    public volatile boolean isHeldByService;
 
     /** Null on a master. The thread that launches the broker. */
     public volatile Freshness freshness;
@@ -95,10 +97,11 @@ public final class ReplicaState
         return ReplicaRole.MASTER != role;
     }
 
-    /** For operators. Neither an open repair nor a short log makes the broker unready. */
+    /** For operators. An open repair, a short log and a held log do not make the broker unready. */
     public int reportedObstacles()
     {
-        return obstacles | Obstacle.REPAIRING.bit(awaitsRepair) | Obstacle.SHORT_LOG.bit(isLogShort);
+        return obstacles | Obstacle.REPAIRING.bit(awaitsRepair) | Obstacle.SHORT_LOG.bit(isLogShort) |
+            Obstacle.HELD_BY_SERVICE.bit(isHeldByService);
     }
 
     /** Whether readers here may be missing new messages, and why. Any thread. */

@@ -53,6 +53,8 @@ public record BrokerMetrics(
             .value(null == monitor.staleReason() ? 0 : 1);
         out.metric("perigee_replica_short_log", "1 while this replica lacks old messages that its leader keeps.")
             .series().value(monitor.isLogShort() ? 1 : 0);
+        out.metric("perigee_log_held_by_service", "1 while retention waits for the snapshot of a service.")
+            .series().value(monitor.isHeldByService() ? 1 : 0);
         out.metric("perigee_record_awaited", "1 while a damaged record waits for an intact copy.").series()
             .value(monitor.awaitsRepair() ? 1 : 0);
         out.metric("perigee_term", "Term of the broker; it rises with each start or election.").series()
