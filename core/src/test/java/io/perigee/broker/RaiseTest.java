@@ -79,16 +79,20 @@ class RaiseTest
     }
 
     @Test
-    void shouldNotStartAMasterWithoutRoomForTheRaise()
+    void shouldLetAMasterWaitForRoomForTheRaise()
     {
         final long count = stopWithRoom(0);
         format = NEXT;
 
-        assertEquals(JournalException.Kind.FULL, assertThrows(JournalException.class, fixture::start).kind());
-
-        fixture.storage.kill();
-        fixture.storage.capacityBytes(Long.MAX_VALUE);
         fixture.start();
+        fixture.pass(2 * SECOND_NS);
+
+        assertFalse(fixture.broker().isReady());
+        assertEquals(List.of(JournalException.Kind.FULL),
+            fixture.errors.stream().map((error) -> ((JournalException)error).kind()).toList());
+
+        fixture.storage.capacityBytes(Long.MAX_VALUE);
+        fixture.pass(2 * SECOND_NS);
         assertRaisedAfter(count);
     }
 

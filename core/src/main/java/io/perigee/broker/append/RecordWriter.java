@@ -26,6 +26,10 @@ public final class RecordWriter
     /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
     static final long MAX_HOLD_MS = 2_000;
 
+    /** Enough for the first records of several hundred terms. */
+    private static final long MAX_START_RESERVE_LENGTH = 64 * 1024;
+    private static final int START_RESERVES_PER_SEGMENT = 32;
+
     private final CommitLog log;
     private final LogAppender appender;
     private final Position durable;
@@ -42,6 +46,7 @@ public final class RecordWriter
     private final long preparedLength;
     private final long windowLength;
     private final long waitingReserveLength;
+    private final long startReserveLength;
     private long windowLimit;
     private long lastStoreTimestampMs;
     private long clockMs;
@@ -67,6 +72,7 @@ public final class RecordWriter
         replica = ctx.replica();
         windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         waitingReserveLength = Math.min(ctx.journal().get(JournalContext.METADATA_RESERVE), windowLength) / 2;
+        startReserveLength = Math.min(MAX_START_RESERVE_LENGTH, windowLength / START_RESERVES_PER_SEGMENT);
         epochClock = ctx.epochClock();
         clock = new ClockRecorder(ctx, this, clockTable);
         versions = ctx.versions();
@@ -184,7 +190,7 @@ public final class RecordWriter
         }
         // More than this is never prepared, so no record may wait for more.
         final long preparable = appender.appendPosition() + preparedLength;
-        return count > 1 && Math.min(end, preparable) > space.preparedPosition() ? NOT_READY : 0;
+        return count > 1 && Math.min(end + startReserveLength, preparable) > space.preparedPosition() ? NOT_READY : 0;
     }
 
     /**
@@ -236,17 +242,21 @@ public final class RecordWriter
     }
 
     /**
-     * Claim room for a record.
+     * Claim room for a record. Only the first records of a term get the last part of the prepared log, so that a broker
+     * starts on a disk without a free byte, and an operator can then remove old messages.
      *
      * @param payloadLength of all that follows the header.
      * @return where the record begins in the buffer of the log, {@link #NOT_READY} or {@link #STORAGE_FULL}.
      */
     public int claim(final int payloadLength)
     {
-        final int record = appender.claim(payloadLength);
-        final boolean isFull = LogAppender.NOT_READY == record && space.isExhausted() &&
-            appender.appendPosition() + RecordLayout.recordLength(payloadLength) > space.preparedPosition();
-        return isFull ? STORAGE_FULL : record;
+        final long leftLength = space.preparedPosition() - appender.endOfClaim(payloadLength);
+        if (leftLength < startReserveLength && (leftLength < 0 || isServing()))
+        {
+            return space.isExhausted() ? STORAGE_FULL : NOT_READY;
+        }
+
+        return appender.claim(payloadLength);
     }
 
     /** The same for the record of a deferred message, with its header. Returns where its keys begin instead. */
@@ -446,6 +456,12 @@ public final class RecordWriter
             case RecordType.GROUP_DELETE, RecordType.BROKER_ALTER, RecordType.POLICY, RecordType.TIMER_MARK -> true;
             default -> false;
         };
+    }
+
+    /** An elected member appends its first record while its term is still that of a follower. */
+    private boolean isServing()
+    {
+        return positions.term().hasBegun() && !positions.term().isFollowing();
     }
 
     private long messageLimit()

@@ -143,6 +143,13 @@ public final class LogAppender
         return offset;
     }
 
+    /** The position at which a record would end if it were claimed now. */
+    public long endOfClaim(final int payloadLength)
+    {
+        final int length = RecordLayout.recordLength(payloadLength);
+        return (position + length > segmentEnd ? segmentEnd : position) + length;
+    }
+
     /** Buffer that holds the claimed record. */
     public UnsafeBuffer buffer()
     {

@@ -203,8 +203,8 @@ public final class LogPreparer
     }
 
     /**
-     * Fill, force and hand out up to a position, however far it is. For the start only. A replica may have used all
-     * that was prepared, and needs no record of its own to start: it goes on with a full file system.
+     * Fill, force and hand out up to a position, however far it is. For the start only. A log that has records opens
+     * on a full file system too, with the space that the last process has prepared.
      */
     void prepare(final long position)
     {
@@ -219,7 +219,7 @@ public final class LogPreparer
         catch (final JournalException ex)
         {
             final boolean isEmpty = null == segments.segmentAt(appendPosition.get() - 1);
-            if (JournalException.Kind.FULL != ex.kind() || !context.get(JournalContext.IS_SLAVE) || isEmpty)
+            if (JournalException.Kind.FULL != ex.kind() || isEmpty)
             {
                 throw ex;
             }

@@ -170,8 +170,7 @@ final class LogRecovery
         if (isCut)
         {
             // It has records that were cut off, with durable marks.
-            context.storageIo().delete(windowFile());
-            context.storageIo().forceDirectory(context.get(DIRECTORY));
+            TailWindow.disown(context.storageIo(), windowFile(), segmentLength);
         }
         writeCheckpoint();
         return tail;

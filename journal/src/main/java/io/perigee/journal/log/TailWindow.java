@@ -34,6 +34,7 @@ public final class TailWindow implements AutoCloseable
 {
     /** Written after the pages of the window, so that the window of another log is not used. */
     private static final long MAGIC = 0x574F444E49574750L;
+    private static final long NO_LOG = 0;
     /** Linux caches a file in pieces of the length of its writes. A write fault takes longer in a longer piece. */
     private static final int ZEROS_LENGTH = 64 * 1024;
     private static final int RESERVATIONS = 64;
@@ -114,7 +115,7 @@ public final class TailWindow implements AutoCloseable
      * Create the window of this process. The segments hold all records.
      *
      * @param storageIo     to write with.
-     * @param path          of the file; that of the same log is used again, so that a full disk prevents no start.
+     * @param path          of the file; it is used again, so that a full disk prevents no start.
      * @param length        of a segment.
      * @param logId         of the log.
      * @param startPosition end of the log.
@@ -130,11 +131,7 @@ public final class TailWindow implements AutoCloseable
             headerRegion = file.map(length, WindowLayout.HEADER_LENGTH);
             // Readers of the last process may still be there.
             headerRegion.buffer().putLongVolatile(WindowLayout.EPOCH_OFFSET, 0);
-            final ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(ZEROS_LENGTH, length));
-            for (long position = 0; position < length; position += zeros.capacity())
-            {
-                file.write(position, zeros.clear());
-            }
+            fillWithZeros(file, length);
             return new TailWindow(file, headerRegion, length, startPosition);
         }
         catch (final RuntimeException ex)
@@ -144,7 +141,19 @@ public final class TailWindow implements AutoCloseable
         }
     }
 
-    /** Open the file of this log, or create a new one: a header must never become durable over another log's pages. */
+    /** Make the window that a process has left belong to no log, durably. The file keeps its space. */
+    static void disown(final StorageIo storageIo, final Path path, final int length)
+    {
+        if (storageIo.exists(path))
+        {
+            try (StorageFile file = storageIo.open(path))
+            {
+                writeHeader(file, length, NO_LOG);
+            }
+        }
+    }
+
+    /** Open the file for this log. A header must never become durable over another log's pages. */
     private static StorageFile open(final StorageIo storageIo, final Path path, final int length, final long logId)
     {
         if (storageIo.exists(path))
@@ -154,16 +163,41 @@ public final class TailWindow implements AutoCloseable
             {
                 return last;
             }
-            last.close();
+            try (last)
+            {
+                if (last.lengthBytes() == (long)length + WindowLayout.HEADER_LENGTH)
+                {
+                    writeHeader(last, length, NO_LOG);
+                    fillWithZeros(last, length);
+                    last.force(0, length);
+                    writeHeader(last, length, logId);
+                    return storageIo.open(path);
+                }
+            }
             storageIo.delete(path);
             storageIo.forceDirectory(path.getParent());
         }
         final StorageFile file = storageIo.create(path);
-        final ByteBuffer header = ByteBuffer.allocate(StoragePages.PAGE_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-        file.write(length, header.putLong(0, logId).putLong(Long.BYTES, logId ^ MAGIC));
-        file.force(length, StoragePages.PAGE_LENGTH);
+        writeHeader(file, length, logId);
         storageIo.forceDirectory(path.getParent());
         return file;
+    }
+
+    /** This also clears the epoch, so that other processes stop reading the window. */
+    private static void writeHeader(final StorageFile file, final int length, final long logId)
+    {
+        final ByteBuffer header = ByteBuffer.allocate(WindowLayout.HEADER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+        file.write(length, header.putLong(0, logId).putLong(Long.BYTES, logId ^ MAGIC));
+        file.force(length, WindowLayout.HEADER_LENGTH);
+    }
+
+    private static void fillWithZeros(final StorageFile file, final int length)
+    {
+        final ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(ZEROS_LENGTH, length));
+        for (long position = 0; position < length; position += zeros.capacity())
+        {
+            file.write(position, zeros.clear());
+        }
     }
 
     /** Id of the log that a window belongs to, 0 if it cannot be read. */

@@ -87,17 +87,36 @@ public record StoredRole(State state, int brokerId, long epoch, String master)
     {
         final StorageIo storageIo = context.storageIo();
         final Path directory = context.get(JournalContext.DIRECTORY);
+        final Path path = directory.resolve(DirectoryLayout.ROLE_FILE);
         final Path temporary = directory.resolve(DirectoryLayout.NEW_ROLE_FILE);
-        final byte[] line = (state + " " + brokerId + " " + epoch + " " + master + "\n")
-            .getBytes(StandardCharsets.US_ASCII);
         storageIo.delete(temporary);
-        try (StorageFile file = storageIo.create(temporary))
+        try
         {
-            file.write(0, ByteBuffer.wrap(line));
-            file.force(0, line.length);
+            writeAndClose(storageIo.create(temporary));
+            storageIo.rename(temporary, path);
         }
-        storageIo.rename(temporary, directory.resolve(DirectoryLayout.ROLE_FILE));
+        catch (final JournalException ex)
+        {
+            if (JournalException.Kind.FULL != ex.kind() || !storageIo.exists(path))
+            {
+                throw ex;
+            }
+            // The line lies in one sector, which a device writes whole or not at all.
+            writeAndClose(storageIo.open(path));
+        }
         storageIo.forceDirectory(directory);
         return this;
+    }
+
+    /** Spaces replace the rest of a longer line. */
+    private void writeAndClose(final StorageFile file)
+    {
+        try (file)
+        {
+            final String line = state + " " + brokerId + " " + epoch + " " + master + "\n";
+            final String rest = " ".repeat((int)Math.max(0, file.lengthBytes() - line.length()));
+            file.write(0, StandardCharsets.US_ASCII.encode(line + rest));
+            file.force(0, file.lengthBytes());
+        }
     }
 }

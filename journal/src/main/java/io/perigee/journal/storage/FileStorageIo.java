@@ -462,9 +462,10 @@ public final class FileStorageIo implements StorageIo
         {
             try
             {
-                channel.truncate(0);
-                channel.write(ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(
-                    StandardCharsets.US_ASCII)), 0);
+                // The file keeps its block, which a full disk would not give back.
+                final byte[] owner = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
+                channel.write(ByteBuffer.wrap(owner), 0);
+                channel.truncate(owner.length);
             }
             catch (final IOException ex)
             {

@@ -50,7 +50,7 @@ class WindowRecoveryTest
         assertThrows(JournalException.class, () -> open(storageIo));
 
         assertThrows(IllegalStateException.class, () -> new LogFixture(
-            LogFixture.context(killedAtDeletionOfWindow(), SEGMENT_LENGTH).set(ACCEPT_LOSS_FROM, lost)));
+            LogFixture.context(killedAtChangeOfWindow(), SEGMENT_LENGTH).set(ACCEPT_LOSS_FROM, lost)));
         storageIo.kill();
         assertEquals(numbers(10), open(storageIo).recovered);
     }
@@ -158,12 +158,12 @@ class WindowRecoveryTest
         assertEquals(numbers(COUNT), open(storageIo).recovered);
     }
 
-    private StorageIo killedAtDeletionOfWindow()
+    private StorageIo killedAtChangeOfWindow()
     {
         return (StorageIo)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{StorageIo.class}, (proxy, method, arguments) ->
             {
-                if ("delete".equals(method.getName()) && WINDOW.equals(arguments[0]))
+                if ("open".equals(method.getName()) && WINDOW.equals(arguments[0]))
                 {
                     throw new IllegalStateException("killed");
                 }
