@@ -9,12 +9,12 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Decides whether the standard output may get a link with the token. A pipe gets it, because scripts read it there.
+ * Decides whether the standard output may get a link with the token. Only a terminal and a private file get it.
  */
 final class LinkOutput
 {
     private static final int TYPE_MASK = 0xF000;
-    private static final int SOCKET = 0xC000;
+    private static final int CHARACTER_DEVICE = 0x2000;
     private static final Set<PosixFilePermission> OF_OWNER = EnumSet.of(
         PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
 
@@ -26,7 +26,7 @@ final class LinkOutput
      * Restrict a regular file to its owner.
      *
      * @param output leads to the target of the output; null if there is none.
-     * @return false if that fails, or the target is a socket, such as that of the system's journal.
+     * @return false if that fails, or the target is a pipe or socket, whose reader may store the token.
      */
     static boolean tryKeepPrivate(final Path output)
     {
@@ -41,7 +41,7 @@ final class LinkOutput
                 }
                 return OF_OWNER.containsAll(Files.getPosixFilePermissions(output));
             }
-            return null == output || SOCKET != ((int)Files.getAttribute(output, "unix:mode") & TYPE_MASK);
+            return null == output || CHARACTER_DEVICE == ((int)Files.getAttribute(output, "unix:mode") & TYPE_MASK);
         }
         catch (final NoSuchFileException ignore)
         {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * The login token, and the places where the operator finds it. It is never part of a command line, and the console
- * writes it to no file that others can read. A program that gets the link through a pipe can, as {@code tee} does.
+ * writes it to no file that others can read.
  *
  * @param path        of its file; null if only the link has it.
  * @param token       for the login.

@@ -31,6 +31,21 @@ class LinkOutputTest
     }
 
     @Test
+    void shouldKeepTheTokenOutOfAPipe() throws IOException, InterruptedException
+    {
+        final Path pipe = directory.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+
+        assertFalse(LinkOutput.tryKeepPrivate(pipe));
+    }
+
+    @Test
+    void shouldPrintTheTokenToATerminal()
+    {
+        assertTrue(LinkOutput.tryKeepPrivate(Path.of("/dev/tty")));
+    }
+
+    @Test
     void shouldKeepTheTokenOutOfTheJournal() throws IOException
     {
         try (ServerSocketChannel journal = ServerSocketChannel.open(StandardProtocolFamily.UNIX))
