@@ -35,10 +35,10 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Long> RETENTION_TIME = duration(
         "perigee.journal.retention.time", "72h", "0", "1000000h",
         "How long messages are kept at least; 0 keeps them for ever. If it is not set, a longer time of an earlier " +
-        "start or of the master stays in force.");
+        "start or of the master stays in force.").unambiguous();
     public static final Setting<Long> RETENTION_LENGTH = longSize(
         "perigee.journal.retention.length", "0", "0", "1000000g",
-        "Longest log: beyond it the oldest segment is deleted, whatever its age; 0 for no bound.");
+        "Longest log: beyond it the oldest segment is deleted, whatever its age; 0 for no bound.").unambiguous();
     public static final Setting<Long> RETENTION_INTERVAL = duration(
         "perigee.journal.retention.interval", "1s", "1ns", "1h",
         "Longest time between two checks of the retention. Each full segment causes a check, too.");

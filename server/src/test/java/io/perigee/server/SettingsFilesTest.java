@@ -147,7 +147,6 @@ class SettingsFilesTest
         a.conf       | perigee.broker.admin.token = abc#def                   | has # within a value
         a.conf       | perigee.journal.directory = /srv//data                 | has // within a value
         a.properties | perigee.broker.admin.token = abc # old                 | has a # after a blank
-        a.conf       | perigee.broker.max.topics = 10.000                     | is read as 10
         a.conf       | ''                                                     | is empty
         """)
     void shouldWarnOnceOfWhatIsDropped(final String name, final String text, final String warning) throws IOException
@@ -166,6 +165,10 @@ class SettingsFilesTest
         include url("file:other.conf")                          | other.conf, which does not exist
         include classpath("other.conf")                         | other.conf
         perigee.journal.retention.time = 3M                     | may mean minutes or months
+        perigee.broker.max.topics = 10.000                      | may mean thousands or a fraction
+        perigee.journal.retention.time = 3m                     | may mean minutes or months
+        perigee.journal.retention.time = 1.000d                 | may mean thousands or a fraction
+        perigee.journal.retention.length = 1.000g               | may mean thousands or a fraction
         perigee.broker.delay.levels = "1s 3M"                   | may mean minutes or months
         include "a.conf"                                        | includes itself
         perigee.journal.directory = /a perigee.broker.name = b  | double quotes

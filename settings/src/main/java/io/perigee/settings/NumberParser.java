@@ -1,6 +1,5 @@
 package io.perigee.settings;
 
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -16,11 +15,7 @@ import java.util.regex.Pattern;
 record NumberParser(String name, Unit unit, long defaultValue, long lowest, long highest)
 {
     private static final Pattern PLAIN = Pattern.compile("\\+?(?=[\\d.]*[1-9])\\d+(\\.\\d*)?([eE][+-]?\\d{1,2})?");
-    private static final Pattern GROUP_OR_FRACTION = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}");
     private static final long MAX_BELOW_DEFAULT = 1_000;
-    private static final Pattern SMALL_M = Pattern.compile("[\\d.]+\\h*m");
-    /** A higher number is hardly meant as months. */
-    private static final long MAX_MONTHS = 24;
     /** Takes the place of a default of 0, which gives no scale. */
     private static final long HIGHEST_PER_USUAL = 1_000_000;
 
@@ -28,10 +23,6 @@ record NumberParser(String name, Unit unit, long defaultValue, long lowest, long
     {
         final String text = TypedText.unquote(typed);
         final long value = unit.parse(text);
-        if (GROUP_OR_FRACTION.matcher(text).matches())
-        {
-            warnings.accept("is " + text + ", which is read as " + value + ": a point does not group digits");
-        }
         checkScale(text, value, warnings);
 
         return value;
@@ -56,12 +47,6 @@ record NumberParser(String name, Unit unit, long defaultValue, long lowest, long
                 throw new Setting.Flaw("would be " + predicate);
             }
             warnings.accept("is " + text + ", which is " + predicate);
-        }
-        else if (Unit.NANOSECOND == unit && SMALL_M.matcher(text).matches() &&
-            defaultValue >= TimeUnit.DAYS.toNanos(1) && value <= TimeUnit.MINUTES.toNanos(MAX_MONTHS))
-        {
-            warnings.accept(
-                "is " + text + ", which is read as minutes, not months: write min for minutes, or days such as 90d");
         }
     }
 }

@@ -224,6 +224,17 @@ public final class Setting<T>
         return this;
     }
 
+    /** The same setting, which rejects each {@linkplain Unit#checkUnambiguous ambiguous text}. */
+    public Setting<T> unambiguous()
+    {
+        final Parser<T> checking = (text, warnings) ->
+        {
+            unit.checkUnambiguous(TypedText.unquote(text));
+            return parser.parse(text, warnings);
+        };
+        return new Setting<>(name, defaultValue, meaning, expected, isValid, checking, printer).in(unit);
+    }
+
     /** The same setting, which reads the system property of a more general one unless its own is set. */
     public Setting<T> orElse(final Setting<T> general)
     {

@@ -25,18 +25,22 @@ public enum Unit
             "msecs?|milli(s|seconds?)?", 1_000_000L, "sec(ond)?s?", 1_000_000_000L,
             "m|min(ute)?s?", 60_000_000_000L, "h(ou)?rs?", 3_600_000_000_000L, "d|days?", 86_400_000_000_000L));
 
-    /** The suffix {@code M} of a duration. The message is a predicate that lacks its subject. */
+    /** A text with two plausible readings. The message is a predicate that lacks its subject. */
     public static final class Ambiguous extends NumberFormatException
     {
         private static final long serialVersionUID = 1L;
 
-        private Ambiguous()
+        private Ambiguous(final String predicate)
         {
-            super("may mean minutes or months: write min for minutes, or days such as 90d");
+            super(predicate);
         }
     }
 
     private static final String ZERO = "0";
+    private static final String MONTHS = "may mean minutes or months: write min for minutes, or days such as 90d";
+    private static final String THOUSANDS =
+        "may mean thousands or a fraction: leave out the point, or write a fraction with fewer digits";
+    private static final Pattern GROUP_OR_FRACTION = Pattern.compile("\\+?[1-9]\\d{0,2}\\.\\d{3}");
     /** Commas group digits only where no suffix follows: 1,500s may be one and a half seconds. */
     private static final Pattern FORM = Pattern.compile(
         "([+-]?(?:[1-9]\\d{0,2}(?:,\\d{3}){1,6}$|(?:\\p{Nd}[\\p{Nd}_]*(?:\\.\\d*)?|\\.\\d+)(?:[eE][+-]?\\d{1,2})?))" +
@@ -88,7 +92,11 @@ public enum Unit
         }
         if (NANOSECOND == this && "M".equals(parts.group(2)))
         {
-            throw new Ambiguous();
+            throw new Ambiguous(MONTHS);
+        }
+        if (parts.group(2).isEmpty() && plainSuffix.isEmpty() && GROUP_OR_FRACTION.matcher(parts.group(1)).matches())
+        {
+            throw new Ambiguous(THOUSANDS);
         }
         final BigDecimal number = new BigDecimal(parts.group(1).replaceAll("[_,]", ""));
         if (0 == number.signum() && parts.group(2).isEmpty())
@@ -101,6 +109,25 @@ public enum Unit
         // Few fractions of a power of two are whole: 0.1g is rounded.
         final boolean isRounded = BYTE == this && factor > 1 && value.compareTo(BigDecimal.ONE) > 0;
         return (isRounded ? value.setScale(0, RoundingMode.DOWN) : value).longValueExact();
+    }
+
+    /**
+     * Reject a text whose reading may be far too small, such as {@code 3m} or {@code 1.000g}. For values that decide
+     * which messages are removed.
+     *
+     * @throws Ambiguous for such a text.
+     */
+    public void checkUnambiguous(final String text)
+    {
+        final Matcher parts = FORM.matcher(TypedText.strip(text));
+        if (parts.matches() && GROUP_OR_FRACTION.matcher(parts.group(1)).matches())
+        {
+            throw new Ambiguous(THOUSANDS);
+        }
+        if (parts.matches() && NANOSECOND == this && "m".equals(parts.group(2)) && 0 != parse(text))
+        {
+            throw new Ambiguous(MONTHS);
+        }
     }
 
     /** The value with the largest suffix that loses nothing. */

@@ -54,13 +54,31 @@ class TypedValuesTest
 
         assertEquals("time is 3M, which may mean minutes or months: write min for minutes, or days such as 90d",
             assertThrows(IllegalArgumentException.class, () -> parse(time, "3M")).getMessage());
-        parse(time, "6m");
         assertThrows(IllegalArgumentException.class, () -> parse(length, "500"));
         parse(Setting.longSize("length", "4g", "0", "1000000g", ""), "500");
 
-        assertEquals(List.of(
-            "time is 6m, which is read as minutes, not months", "length is 500, which is read as 500 bytes"),
+        assertEquals(List.of("length is 500, which is read as 500 bytes"),
             warnings.stream().map((warning) -> warning.split(":")[0]).toList());
+    }
+
+    @Test
+    void shouldRejectAmbiguousTexts()
+    {
+        final Setting<Long> time = Setting.duration("time", "72h", "0", "1000000h", "").unambiguous();
+        final Setting<Long> length = Setting.longSize("length", "0", "0", "1000000g", "").unambiguous();
+        List.of("3min", "3 minutes", "3ms", "1.5h", "0.125d", "1000d", "0", "0m").forEach((text) -> parse(time, text));
+        List.of("500m", "1.5g", "1,000,000,000,000").forEach((text) -> parse(length, text));
+
+        List.of("3m", "84 m", "'6m'", "1.5m").forEach((text) -> assertAmbiguous(time, text, "minutes or months"));
+        assertAmbiguous(time, "1.000d", "thousands or a fraction");
+        assertAmbiguous(length, "1.500g", "thousands or a fraction");
+        assertAmbiguous(Setting.count("count", 1, 1, 5_000, ""), "1.000", "thousands or a fraction");
+    }
+
+    private void assertAmbiguous(final Setting<?> setting, final String text, final String readings)
+    {
+        assertEquals(setting + " is " + text + ", which may mean " + readings,
+            assertThrows(IllegalArgumentException.class, () -> parse(setting, text)).getMessage().split(":")[0]);
     }
 
     @Test
