@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import static io.perigee.server.PerigeeServerContext.CREDENTIALS;
+import static io.perigee.transport.aeron.AeronServerContext.ADVERTISED_HOST;
 import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
 
 /**
@@ -185,7 +186,10 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
             case GATEWAY -> "g0";
             default -> context.get(BrokerContext.NAME);
         };
-        Exposure.requireLoopback(context.bindAddress(), "the " + kind, kind, name);
+        final InetAddress bound = context.bindAddress();
+        final boolean lacksAddress = Principal.Kind.BROKER == kind && null != bound && bound.isAnyLocalAddress() &&
+            context.get(ADVERTISED_HOST).isEmpty();
+        Exposure.requireLoopback(bound, "the " + kind, kind, name, lacksAddress ? Exposure.advertiseOption() : "");
         final InetSocketAddress http = context.httpAddress(0);
         if (null != http)
         {

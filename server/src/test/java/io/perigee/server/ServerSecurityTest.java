@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.tls.CredentialsFile;
 import io.perigee.transport.tls.TestAuthority;
@@ -48,6 +49,17 @@ class ServerSecurityTest
         assertRefused(new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0"), "without credentials");
         open(new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0").set(SECURITY_MODE, "off"));
         assertTrue(warnings.get(0).contains("0.0.0.0 without access control"), warnings.toString());
+    }
+
+    @Test
+    void shouldAdviseAnAddressForABrokerOnAllAddresses()
+    {
+        final PerigeeServerContext context = new PerigeeServerContext().set(AeronServerContext.BIND_HOST, "0.0.0.0");
+        final String hint = assertThrows(CommandException.class, () -> open(context)).hint();
+        assertTrue(hint.matches("(?s).*b0.pem (--advertise [0-9.]+)\\.\n.*--security off \\1\\."), hint);
+
+        context.set(AeronServerContext.ADVERTISED_HOST, "10.0.0.1");
+        assertTrue(assertThrows(CommandException.class, () -> open(context)).hint().endsWith("--security off."));
     }
 
     @Test
