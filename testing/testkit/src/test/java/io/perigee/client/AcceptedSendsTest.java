@@ -1,6 +1,5 @@
 package io.perigee.client;
 
-import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -187,26 +186,7 @@ class AcceptedSendsTest extends ClientFixture
     /** One transaction is offered, and is committed when it is prepared. */
     private TransactionPublisher transactions()
     {
-        final TransactionPublisher sender = client.addTransactionPublisher("orders", "", "g", new TransactionHandler()
-        {
-            @Override
-            public TransactionDecision onPrepared(final long sequence, final long transactionId)
-            {
-                return TransactionDecision.COMMIT;
-            }
-
-            @Override
-            public void onFailure(final long sequence, final ErrorCode status)
-            {
-                throw new AssertionError(status);
-            }
-
-            @Override
-            public TransactionDecision onCheck(final TransactionInfo transaction, final RecordView message)
-            {
-                return TransactionDecision.UNKNOWN;
-            }
-        });
+        final TransactionPublisher sender = client.addTransactionPublisher("orders", "", "g", new CommittingHandler());
         sender.awaitConnected(TIMEOUT);
         assertTrue(sender.prepare(0, body, 0, 1) > 0);
         return sender;

@@ -1,6 +1,7 @@
 package io.perigee.testkit.usage;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.CommittingHandler;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Outputs;
@@ -15,9 +16,6 @@ import io.perigee.client.Step;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.TransactionDecision;
-import io.perigee.client.TransactionHandler;
-import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
@@ -32,7 +30,6 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -273,7 +270,7 @@ class SendersAndReadersTest
         }
     }
 
-    private static final class Committing implements TransactionListener, TransactionHandler
+    private static final class Committing extends CommittingHandler implements TransactionListener
     {
         @Override
         public LocalTransactionState executeLocalTransaction(final Message message, final Object argument)
@@ -285,24 +282,6 @@ class SendersAndReadersTest
         public LocalTransactionState checkLocalTransaction(final MessageExt message)
         {
             return LocalTransactionState.COMMIT_MESSAGE;
-        }
-
-        @Override
-        public TransactionDecision onPrepared(final long sequence, final long transactionId)
-        {
-            return TransactionDecision.COMMIT;
-        }
-
-        @Override
-        public void onFailure(final long sequence, final ErrorCode status)
-        {
-            throw new AssertionError(status);
-        }
-
-        @Override
-        public TransactionDecision onCheck(final TransactionInfo transaction, final RecordView message)
-        {
-            return TransactionDecision.COMMIT;
         }
     }
 }
