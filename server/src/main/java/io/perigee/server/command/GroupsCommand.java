@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
+import io.perigee.server.command.admin.ExpiredMessages;
 import io.perigee.server.command.admin.GapSkip;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
@@ -53,15 +54,22 @@ final class GroupsCommand implements Callable<Integer>
         return options.request(terminal, "", (brokers) ->
         {
             final Map<String, GroupSum> sums = new TreeMap<>();
-            brokers.request(Admin::listGroups).values().forEach((groups) ->
-                groups.forEach((group) -> sums.merge(group.name(), GroupSum.of(group), GroupSum::add)));
+            final Map<String, Long> expired = new TreeMap<>();
+            brokers.request((admin) -> Map.entry(admin.listGroups(), ExpiredMessages.topicNames(admin))).values()
+                .forEach((listed) -> listed.getKey().forEach((group) ->
+                {
+                    sums.merge(group.name(), GroupSum.of(group), GroupSum::add);
+                    ExpiredMessages.of(group, listed.getValue())
+                        .forEach((it) -> expired.merge(group.name(), it.count(), Long::sum));
+                }));
             sums.remove(SystemTopics.GATEWAY);
             final boolean hasFailed = sums.values().stream().anyMatch(GroupSum::hasFailedMessages);
             final Table table = new Table("GROUP", "MEMBERS", "QUEUES", "LAG",
+                (expired.isEmpty() ? "" : "EXPIRED") + "=expired",
                 (hasFailed ? "WAITING RETRIES" : "") + "=waitingRetries",
                 (hasFailed ? "DEAD LETTERS" : "") + "=deadLetters");
             sums.forEach((name, group) -> table.row(name, group.members().size(), group.queues(), group.lag(),
-                group.waitingRetries(), group.deadLetters()));
+                expired.getOrDefault(name, 0L), group.waitingRetries(), group.deadLetters()));
             return table.text(options.isJson());
         });
     }

@@ -9,6 +9,7 @@ import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.process.Await;
 import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
@@ -101,6 +102,36 @@ class GapsSystemTest
     }
 
     @Test
+    void shouldShowTheMessagesThatTheLagOfAStoppedGroupLeavesOut()
+    {
+        run(READ + " --group risk").expect(ExitCode.OK);
+        run("pub orders fifth").expect(ExitCode.OK);
+        run("topics create filler --queues 1").expect(ExitCode.OK);
+        assertFalse(run("groups").out().contains("EXPIRED"));
+        Await.until(() ->
+        {
+            fill();
+            run("broker trim b0 --keep 1m");
+            return run("groups").out().contains("EXPIRED");
+        });
+
+        final String report = run("groups describe risk").expect(ExitCode.OK).out();
+        assertTrue(report.contains("removed 1 message of 'orders'"), report);
+        assertTrue(report.contains("perigee groups skip risk --topic orders"), report);
+        run("groups skip risk --topic orders").expect(ExitCode.OK);
+        assertFalse(run("groups describe risk").out().contains("removed"));
+
+        try (PerigeeServer added = Servers.launch(Servers.context(directory.resolve("added"))
+            .set(BrokerContext.NAME, "b1").set(PerigeeServerContext.NAMESERVERS, server.nameServer())
+            .set(PerigeeServerContext.BROKER_PORT, 0).topic("orders", 1)))
+        {
+            Await.until(() -> ExitCode.OK == run("pub orders sixth --broker b1").exitCode());
+            assertTrue(Commands.runAt(added.nameServer(), "groups", "describe", "risk").out()
+                .contains("b1: group 'risk' has no offsets in 'orders' here, so its lag does not count 1 "));
+        }
+    }
+
+    @Test
     void shouldEndTheWaitOfAMemberThatHasSoughtBack() throws Exception
     {
         run(READ + " --group risk").expect(ExitCode.OK);
@@ -156,8 +187,7 @@ class GapsSystemTest
     private void damage(final String... bodies) throws IOException
     {
         run("topics create filler --queues 1").expect(ExitCode.OK);
-        Commands.runWithInput(("x".repeat(100_000) + "\n").repeat(50),
-            "pub", "filler", "--lines", "-", "--quiet", "-n", server.nameServer()).expect(ExitCode.OK);
+        fill();
         server.close();
         final Path segment = directory.resolve("data/commitlog/" + "0".repeat(20));
         final String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
@@ -168,6 +198,12 @@ class GapsSystemTest
                 channel.write(ByteBuffer.wrap(new byte[]{'?'}), content.indexOf(body));
             }
         }
+    }
+
+    private void fill()
+    {
+        Commands.runWithInput(("x".repeat(100_000) + "\n").repeat(50),
+            "pub", "filler", "--lines", "-", "--quiet", "-n", server.nameServer()).expect(ExitCode.OK);
     }
 
     private void launch()

@@ -2,6 +2,7 @@ package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.QueueOffsets;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,8 @@ public final class GroupReport
     private final String brokerColumn;
     private final List<Queue> queues;
     private final GroupSum sum;
+    /** One line for each topic and broker whose messages the lag leaves out. */
+    private final List<String> uncounted = new ArrayList<>();
     private final Set<String> members = new TreeSet<>();
 
     private GroupReport(final Map<String, OfBroker> brokers, final String brokerColumn)
@@ -41,13 +45,41 @@ public final class GroupReport
         this.sum = brokers.values().stream().map((broker) -> GroupSum.of(broker.group)).reduce(GroupSum::add)
             .orElseThrow();
         brokers.values().forEach((broker) -> members.addAll(broker.group.members()));
+        brokers.forEach((name, broker) -> broker.expired.forEach((it) -> uncounted.add(name + ": " + it.describe())));
     }
 
     public static String text(final BrokerAdmins brokers, final String group, final boolean isJson)
     {
         final GroupReport report = new GroupReport(
             brokers.request((admin) -> OfBroker.of(admin, admin.describeGroup(group))), brokers.column());
+        brokers.requestNamed((name, admin) -> report.uncounted.addAll(report.unread(group, name, admin)));
         return isJson ? report.json(group) : report.text();
+    }
+
+    /** The group's topics in which it has no queue at a broker, such as an added one. Retries stay at their broker. */
+    private List<String> unread(final String group, final String broker, final Admin admin)
+    {
+        final Set<String> topics = queues.stream().map(Queue::topic).filter((topic) -> !topic.startsWith("%"))
+            .collect(Collectors.toCollection(TreeSet::new));
+        if (brokers.containsKey(broker))
+        {
+            brokers.get(broker).queues.forEach((queue) -> topics.remove(queue.topic));
+        }
+
+        final List<String> lines = new ArrayList<>();
+        for (final TopicInfo topic : topics.isEmpty() ? List.<TopicInfo>of() : admin.listTopics())
+        {
+            final List<QueueOffsets> ends = IntStream.range(0, topics.contains(topic.name()) ? topic.queueCount() : 0)
+                .mapToObj((queueId) -> admin.queueOffsets(topic.name(), queueId)).toList();
+            final long count = ends.stream().mapToLong(QueueOffsets::maxOffset).sum();
+            if (count > 0)
+            {
+                lines.add(broker + ": group '" + group + "' has no offsets in '" + topic.name() + "' here, so its " +
+                    "lag does not count " + count + " messages, of which retention has removed " +
+                    ends.stream().mapToLong(QueueOffsets::minOffset).sum());
+            }
+        }
+        return lines;
     }
 
     private String text()
@@ -68,7 +100,8 @@ public final class GroupReport
             tables.add(new Table("WAITING RETRIES", "DEAD LETTERS").row(sum.waitingRetries(), sum.deadLetters()));
         }
 
-        return Stream.concat(tables.stream().map((table) -> table.text(false)), waits().stream())
+        return Stream.of(tables.stream().map((table) -> table.text(false)), waits().stream(), uncounted.stream())
+            .flatMap((lines) -> lines)
             .collect(Collectors.joining(System.lineSeparator().repeat(2)));
     }
 
@@ -77,7 +110,9 @@ public final class GroupReport
         final Lag lag = Lag.of(queues);
         final JsonText json = new JsonText().beginObject().field("group", group)
             .field("lag", lag.messages).field("lagBytes", lag.bytes).field("ageMs", lag.ageMs)
-            .field("perSecond", lag.perSecond).field("waits", waits())
+            .field("perSecond", lag.perSecond).field("waits", waits()).field("uncounted", uncounted)
+            .field("expired", brokers.values().stream().flatMap((broker) -> broker.expired.stream())
+                .mapToLong(ExpiredMessages::count).sum())
             .field("waitingRetries", sum.waitingRetries()).field("deadLetters", sum.deadLetters())
             .field("subscription", brokers.values().stream().map((broker) -> broker.group.subscription())
                 .filter((text) -> !text.isEmpty()).findFirst().orElse(null));
@@ -137,22 +172,24 @@ public final class GroupReport
     /**
      * A group at one broker.
      *
-     * @param group  as the broker describes it.
-     * @param queues of the group.
-     * @param waits  of its members at missing messages.
+     * @param group   as the broker describes it.
+     * @param queues  of the group.
+     * @param waits   of its members at missing messages.
+     * @param expired by topic.
      */
-    private record OfBroker(Admin.Group group, List<Queue> queues, List<WaitingQueue> waits)
+    private record OfBroker(
+        Admin.Group group, List<Queue> queues, List<WaitingQueue> waits, List<ExpiredMessages> expired)
     {
         private static OfBroker of(final Admin admin, final Admin.Group group)
         {
-            final Map<Integer, String> topics =
-                admin.listTopics().stream().collect(Collectors.toMap(TopicInfo::topicId, TopicInfo::name));
+            final Map<Integer, String> topics = ExpiredMessages.topicNames(admin);
             return new OfBroker(group, group.queues().stream()
                 .filter((queue) -> topics.containsKey(queue.topicId()))
                 .map((queue) -> new Queue(topics.get(queue.topicId()), queue, backlog(admin, queue)))
                 .sorted(Comparator.comparing(Queue::topic).thenComparingInt((queue) -> queue.group.queueId()))
                 .toList(),
-                admin.listWaitingQueues().stream().filter((wait) -> group.name().equals(wait.group())).toList());
+                admin.listWaitingQueues().stream().filter((wait) -> group.name().equals(wait.group())).toList(),
+                ExpiredMessages.of(group, topics));
         }
 
         private static Admin.Backlog backlog(final Admin admin, final Admin.GroupQueue queue)

@@ -3,6 +3,7 @@ package io.perigee.server.command.console;
 import io.perigee.client.Admin;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
+import io.perigee.server.command.admin.ExpiredMessages;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.ClusterTable;
@@ -46,6 +47,7 @@ record BrokerSample(
      * @param topics     by name.
      * @param topicNames by id.
      * @param groups     with their queues.
+     * @param expired    the first topics of groups in which retention has removed unread messages.
      * @param open       the first open transactions.
      * @param services   by name.
      * @param totals     of all topics and groups.
@@ -55,12 +57,14 @@ record BrokerSample(
         Map<String, Topic> topics,
         Map<Integer, String> topicNames,
         List<Admin.Group> groups,
+        List<ExpiredMessages> expired,
         List<TransactionInfo> open,
         Map<String, ServiceSample> services,
         ClusterTable.Content totals)
     {
-        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), Map.of(), null);
+        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), List.of(), Map.of(), null);
         private static final int SHOWN_TRANSACTIONS = 5;
+        private static final int SHOWN_EXPIRED = 5;
 
         static Content read(final Admin admin, final Content previous, final SettledLags lags)
         {
@@ -79,11 +83,14 @@ record BrokerSample(
                 topicNames.put(topic.topicId(), topic.name());
             }
 
-            final List<Admin.Group> groups = lags.settle(admin.listGroups(), nowMs);
+            final List<Admin.Group> exact = admin.listGroups();
+            final List<ExpiredMessages> expired = exact.stream()
+                .flatMap((group) -> ExpiredMessages.of(group, topicNames).stream()).limit(SHOWN_EXPIRED).toList();
+            final List<Admin.Group> groups = lags.settle(exact, nowMs);
             final List<TransactionInfo> open = admin.listTransactions("", SHOWN_TRANSACTIONS);
             final Map<String, ServiceSample> services = ServiceSample.readAll(admin, listed, groups, previous.services);
 
-            return new Content(nowMs, topics, topicNames, groups, open, services, new ClusterTable.Content(
+            return new Content(nowMs, topics, topicNames, groups, expired, open, services, new ClusterTable.Content(
                 admin.protocolVersion(), topics.size(),
                 topics.values().stream().mapToLong((topic) -> topic.sum.messages()).sum(),
                 Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),

@@ -165,6 +165,7 @@ final class BrokerSampler implements Agent
         final List<String> lines =
             new ArrayList<>(isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"));
         waits.stream().limit(isCurrent ? SHOWN_WAITS : 0).forEach((wait) -> lines.add(name + ": " + wait.describe()));
+        content.expired().forEach((expired) -> lines.add(name + ": " + expired.describe()));
         return new BrokerSample(name, table, storage, lines, content, !isCurrent);
     }
 
