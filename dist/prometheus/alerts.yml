@@ -139,7 +139,9 @@ groups:
       - alert: PerigeeMessagesExpired
         expr: max by (broker, group) (perigee_group_expired_messages and on (instance) perigee_leader == 1) > 0
         labels: {severity: critical}
-        annotations: {summary: "Retention has removed messages that group {{ $labels.group }} has not read."}
+        annotations:
+          summary: "Retention has removed messages that group {{ $labels.group }} has not read."
+          description: "To see their topics and the command that gives them up, run: perigee groups describe {{ $labels.group }}"
       - alert: PerigeeReaderWaiting
         expr: max by (broker, group, topic, cause) (perigee_reader_waiting) > 0
         labels: {severity: critical}
