@@ -128,12 +128,26 @@ public final class BrokerGroups
     }
 
     /** Where a group starts in a queue in which it has no offset; NONE if its client chooses that. */
-    public CompletableFuture<Long> startOffset(final String group, final QueueName queue, final boolean isPop)
+    public CompletableFuture<Long> startOffset(
+        final Object owner, final String group, final QueueName queue, final boolean isPop)
     {
         return (queue.holdsRetries() ?
             completedFuture(true) : newGroups.mayChooseStart(group, broker.name(), queue, isPop))
             .thenCompose((isNew) -> isNew ? isYoung(queue).thenApply((isYoung) -> isYoung ? 0L : NONE) :
-            session.range(queue).thenApply(GroupSession.Range::minOffset));
+            firstOwedOffset(owner, group, queue, isPop));
+    }
+
+    /** A consuming group that has missed the removed messages gets the offset 0 stored, so that they are a gap. */
+    private CompletableFuture<Long> firstOwedOffset(
+        final Object owner, final String group, final QueueName queue, final boolean isPop)
+    {
+        final boolean consumes = isPop || newGroups.members(group).stream().anyMatch((it) -> !it.isBroadcasting());
+        return session.range(queue).thenCompose((range) -> 0 == range.minOffset() || !consumes ?
+            completedFuture(range.minOffset()) :
+            queue(owner, group, queue).load()
+            .thenCompose((joined) -> newGroups.isOlderThanRemoved(group, broker, queue.topic()))
+            .thenCompose((isOlder) ->
+            isOlder ? queue(owner, group, queue).startAt(0) : completedFuture(range.minOffset())));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
@@ -66,11 +67,34 @@ final class NewGroups
             isNew(group, broker, queue) : completedFuture(false);
     }
 
+    /**
+     * Whether a broker has removed records that it stored after the group's first offset in a topic, at any broker that
+     * answers in time. The group must have joined at that first broker.
+     */
+    CompletableFuture<Boolean> isOlderThanRemoved(final String group, final Broker broker, final String topic)
+    {
+        return brokers.apply(broker).session().start(group, topic).thenCompose((own) ->
+        {
+            final CompletableFuture<Boolean> isOlder = new CompletableFuture<>();
+            loop.after(ANSWER_TIMEOUT_MS, () -> isOlder.complete(false));
+            cluster.route(topic, (code, route) -> CompletableFuture.allOf(route.stream()
+                .filter((info) -> !info.isAway()).map(BrokerInfo::name).distinct()
+                .map((name) -> brokers.apply(cluster.broker(name)).session().start(group, topic)
+                    .thenApply((other) -> own.hasRemovedWithin(other.offsetsAgeMs()) && isOlder.complete(true)))
+                .toArray(CompletableFuture<?>[]::new)).whenComplete((ignored, failure) -> isOlder.complete(false)));
+            return own.hasRemovedWithin(own.offsetsAgeMs()) ? completedFuture(true) : isOlder;
+        });
+    }
+
     /** A client can query an offset at one broker when only another has had its heartbeat. */
+    List<Member> members(final String group)
+    {
+        return cluster.brokers().stream().flatMap((broker) -> brokers.apply(broker).members(group).stream()).toList();
+    }
+
     private boolean startsByTime(final String group)
     {
-        final List<Member> members =
-            cluster.brokers().stream().flatMap((broker) -> brokers.apply(broker).members(group).stream()).toList();
+        final List<Member> members = members(group);
 
         return !members.isEmpty() && members.stream().allMatch(Member::startsByTime);
     }
@@ -106,7 +130,8 @@ final class NewGroups
     private CompletableFuture<Boolean> isUnknownAt(final List<BrokerInfo> route, final Key key)
     {
         return route.stream().map(BrokerInfo::name).distinct()
-            .map((name) -> brokers.apply(cluster.broker(name)).session().isKnown(key.group, key.topic))
+            .map((name) -> brokers.apply(cluster.broker(name)).session().start(key.group, key.topic)
+                .thenApply(StartReading::isOfKnownGroup))
             .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr))
             .thenApply((isKnown) -> !isKnown);
     }

@@ -65,7 +65,8 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.startOffset(group, name, false), (start) -> answerQuery(request, start));
+                then(request, groups.startOffset(request.caller().owner(), group, name, false),
+                    (start) -> answerQuery(request, start));
             }
             else
             {

@@ -190,7 +190,7 @@ final class PopQueue
         if (null == joining && (startOffset < 0 || !group.isCurrent()))
         {
             joining = group.load().thenCompose((stored) -> stored >= 0 ?
-                CompletableFuture.completedFuture(stored) : firstOffset(pop.startsAtFirst).thenCompose(group::startAt));
+                CompletableFuture.completedFuture(stored) : firstOffset(pop).thenCompose(group::startAt));
         }
         if (null != joining && joining.isDone())
         {
@@ -202,10 +202,12 @@ final class PopQueue
         return null == joining;
     }
 
-    private CompletableFuture<Long> firstOffset(final boolean startsAtFirst)
+    private CompletableFuture<Long> firstOffset(final Pop pop)
     {
-        return topic.groups.session().range(name).thenCombine(topic.groups.startOffset(topic.group, name, true),
-            (range, start) -> startsAtFirst || start >= 0 ? range.minOffset() : range.maxOffset());
+        return topic.groups.session().range(name).thenCombine(
+            topic.groups.startOffset(pop.owner, topic.group, name, true),
+            (range, start) -> start >= 0 && !name.holdsRetries() ? start :
+            pop.startsAtFirst || start >= 0 ? range.minOffset() : range.maxOffset());
     }
 
     private void followReset()

@@ -82,10 +82,10 @@ public final class GroupSession
             GroupCalls.leave(group).about(group)).thenRun(() -> memberships.remove(group));
     }
 
-    /** Whether a group has read a topic at this broker before. */
-    public CompletableFuture<Boolean> isKnown(final String group, final String topic)
+    /** What this broker has stored about a group in a topic. */
+    public CompletableFuture<StartReading> start(final String group, final String topic)
     {
-        return run(requests, () -> GroupStartCalls.read(group, topic).map(StartReading::isOfKnownGroup));
+        return run(requests, () -> GroupStartCalls.read(group, topic));
     }
 
     /** Read a group's offset without joining it. */
