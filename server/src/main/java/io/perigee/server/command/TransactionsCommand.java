@@ -11,6 +11,7 @@ import io.perigee.server.command.print.QueryResultTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.ProgressLines;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -33,6 +34,7 @@ import java.util.function.BiFunction;
 final class TransactionsCommand implements Callable<Integer>
 {
     private static final String ID = "Id of the transaction, as the list has it.";
+    private static final int ENDS_PER_STEP = 128;
 
     static final class ListOptions
     {
@@ -147,7 +149,7 @@ final class TransactionsCommand implements Callable<Integer>
             {
                 final Table table = new Table(brokers.column(), "GROUP", "OUTCOME", "ENDED", "YOUNGER");
                 final Map<String, Counts> byBroker =
-                    brokers.request((admin) -> endGroup(admin, group, selection.minAge, isCommit));
+                    brokers.requestNamed((broker, admin) -> endGroup(broker, admin, group, selection.minAge, isCommit));
                 byBroker.forEach((broker, counts) -> table.row(broker, group, outcome, counts.ended, counts.younger));
                 explain(group, byBroker.values(), brokers.silent().isEmpty());
 
@@ -181,11 +183,19 @@ final class TransactionsCommand implements Callable<Integer>
         }
     }
 
-    private static Counts endGroup(final Admin admin, final String group, final Duration minAge, final boolean isCommit)
+    private Counts endGroup(
+        final String broker, final Admin admin, final String group, final Duration minAge, final boolean isCommit)
     {
+        final ProgressLines progress = new ProgressLines(terminal);
         final List<TransactionInfo> all = admin.listTransactions(group, Integer.MAX_VALUE);
-        final List<TransactionInfo> old = all.stream().filter((open) -> open.ageMs() >= minAge.toMillis()).toList();
-        old.forEach((open) -> admin.endTransaction(open.id(), isCommit));
+        final List<Long> old =
+            all.stream().filter((open) -> open.ageMs() >= minAge.toMillis()).map(TransactionInfo::id).toList();
+        for (int first = 0; first < old.size(); first += ENDS_PER_STEP)
+        {
+            final int ended = first;
+            progress.printIfDue(() -> "broker " + broker + ": ended " + ended + " of " + old.size() + " transactions");
+            admin.endTransactions(old.subList(first, Math.min(old.size(), first + ENDS_PER_STEP)), isCommit);
+        }
 
         return new Counts(old.size(), all.size() - old.size());
     }

@@ -7,9 +7,11 @@ import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import static io.perigee.client.ClientFixture.TIMEOUT;
 import static io.perigee.client.ClientFixture.assertCode;
@@ -226,6 +228,35 @@ class TransactionPublisherTest implements TransactionHandler
 
             assertEquals(1, admin.queueOffsets("orders", 0).maxOffset());
             assertEquals(1, admin.queueOffsets("orders", 1).maxOffset());
+        }
+    }
+
+    /** The first messages must be read from the disk. */
+    @PerigeeSimulation(topics = "orders", settings = {
+        "perigee.journal.segment.length=1m", "perigee.broker.max.message.length=64k" })
+    void shouldEndManyTransactionsQuicklyAndInOrder(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            TransactionPublisher shop = client.addTransactionPublisher("orders", "", "shop", this);
+            Admin admin = client.admin())
+        {
+            shop.awaitConnected(TIMEOUT);
+            final List<String> bodies =
+                IntStream.range(0, 600).mapToObj((i) -> i + " ".repeat(i < 60 ? 30_000 : 0)).toList();
+            bodies.forEach((text) -> assertTrue(prepare(shop, 0, text) > 0 && shop.awaitAnswers(TIMEOUT)));
+
+            final Instant start = cluster.now();
+            admin.endTransactions(ids.subList(0, 500), true);
+            admin.endTransactions(ids.subList(500, 600), false);
+            assertTrue(cluster.now().isBefore(start.plusSeconds(1)), () -> start + " to " + cluster.now());
+
+            assertEquals(List.of(), admin.listTransactions("shop", 1));
+            assertEquals(500, admin.queueOffsets("orders", 0).maxOffset());
+            for (int i = 0; i < 500; i++)
+            {
+                assertEquals(bodies.get(i), body(admin.messageAt(admin.locate(1, 0, i).position()).record()));
+            }
+            assertCode(ErrorCode.TRANSACTION_ENDED, () -> admin.endTransactions(ids.subList(400, 600), true));
         }
     }
 

@@ -72,9 +72,14 @@ final class BlockingCalls
         }
         finally
         {
-            // A change that has failed for its caller must not be written by a later call.
-            guard.run(() -> connection.calls().cancel(call));
+            cancel(call);
         }
+    }
+
+    /** A change that has failed for its caller must not be written by a later call. */
+    void cancel(final PendingCall<?> call)
+    {
+        guard.run(() -> connection.calls().cancel(call));
     }
 
     void pollUntil(final BooleanSupplier isDone)

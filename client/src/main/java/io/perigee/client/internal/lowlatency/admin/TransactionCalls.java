@@ -4,12 +4,14 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.PendingCall;
 import io.perigee.client.internal.lowlatency.transaction.TransactionProxy;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.access.Right;
 import org.agrona.ExpandableArrayBuffer;
@@ -23,6 +25,9 @@ import java.util.function.ToLongFunction;
 /** The calls of an operator about transactions. */
 public final class TransactionCalls
 {
+    /** A connection writes this many calls at a time, so that those that it repeats stay in their order. */
+    private static final int MAX_ENDS_IN_FLIGHT = 128;
+
     // The next position is negative at the end of the list.
     private record Page(List<TransactionInfo> transactions, long nextPosition)
     {
@@ -71,9 +76,30 @@ public final class TransactionCalls
         return new StoredMessage(calls.connection.namespace().strip(topic), calls.connection.broker(), view);
     }
 
-    static void end(final BlockingCalls calls, final long id, final boolean isCommit)
+    /** Each request names the one before it, so that none overtakes a commit that waits for the disk. */
+    static void end(final BlockingCalls calls, final List<Long> ids, final boolean isCommit)
     {
-        get(calls, name(id), call("", (out) -> out.end(id, isCommit), Answer::status));
+        for (int first = 0; first < ids.size(); first += MAX_ENDS_IN_FLIGHT)
+        {
+            final List<Long> part = ids.subList(first, Math.min(ids.size(), first + MAX_ENDS_IN_FLIGHT));
+            final List<PendingCall<ErrorCode>> started = new ArrayList<>();
+            try
+            {
+                for (final long id : part)
+                {
+                    final long previousId = started.isEmpty() ? 0 : part.get(started.size() - 1);
+                    started.add(calls.start(call("", (out) -> out.endAfter(previousId, id, isCommit), Answer::status)));
+                }
+                for (int i = 0; i < part.size(); i++)
+                {
+                    get(calls, name(part.get(i)), started.get(i));
+                }
+            }
+            finally
+            {
+                started.forEach(calls::cancel);
+            }
+        }
     }
 
     private static Call<byte[]> part(final long id, final int offset)
@@ -95,8 +121,13 @@ public final class TransactionCalls
 
     private static <T> T get(final BlockingCalls calls, final String subject, final Call<T> call)
     {
-        return calls.get(call, subject, subject.isEmpty() ? AccessRefusals.NEEDS_MONITOR :
-            AccessRefusals.needs(Right.MANAGE, "the producer group (" + subject + ")"));
+        return get(calls, subject, calls.start(call));
+    }
+
+    private static <T> T get(final BlockingCalls calls, final String subject, final PendingCall<T> call)
+    {
+        return calls.await(call).ifDenied(subject.isEmpty() ? AccessRefusals.NEEDS_MONITOR :
+            AccessRefusals.needs(Right.MANAGE, "the producer group (" + subject + ")")).about(subject).get();
     }
 
     private static Page decodePage(final TransactionInfoDecoder reply, final Namespace namespace)

@@ -31,7 +31,15 @@ public final class TransactionProxy extends RequestProxy
 
     public long end(final long id, final boolean isCommit)
     {
-        return end(id, isCommit ? TransactionOutcome.COMMITTED : TransactionOutcome.ROLLED_BACK);
+        return endAfter(0, id, isCommit);
+    }
+
+    /**
+     * @param previousId of a transaction that must end first; 0 for none.
+     */
+    public long endAfter(final long previousId, final long id, final boolean isCommit)
+    {
+        return end(previousId, id, isCommit ? TransactionOutcome.COMMITTED : TransactionOutcome.ROLLED_BACK);
     }
 
     /**
@@ -39,7 +47,12 @@ public final class TransactionProxy extends RequestProxy
      */
     long end(final long id, final TransactionOutcome wanted)
     {
-        return write(endEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).transactionId(id)
+        return end(0, id, wanted);
+    }
+
+    private long end(final long previousId, final long id, final TransactionOutcome wanted)
+    {
+        return write(endEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).transactionId(id).previousId(previousId)
             .wanted(wanted.ordinal()).putGroupName(group, 0, group.length).encodedLength());
     }
 
