@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.internal.shared.AccessRefusals;
+import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import io.perigee.transport.TransportException;
@@ -14,6 +15,7 @@ public class PerigeeException extends RuntimeException
 
     /** The error code of the failure. */
     private final ErrorCode code;
+    private final String hint;
 
     /**
      * Create an exception whose message is the standard text of the error code, followed by a detail.
@@ -25,6 +27,7 @@ public class PerigeeException extends RuntimeException
     {
         super(message(code, detail));
         this.code = code;
+        hint = hint(code, detail);
     }
 
     /**
@@ -41,6 +44,7 @@ public class PerigeeException extends RuntimeException
         super(cause instanceof TransportException && AccessRefusals.contains(code) ? detail : message(code, detail),
             cause);
         this.code = code;
+        hint = hint(code, detail);
     }
 
     /**
@@ -56,7 +60,13 @@ public class PerigeeException extends RuntimeException
     /** The exception's message, followed by the hint on how to fix the cause, and by the label of the error code. */
     public String describe()
     {
-        return code.withHint(getMessage()) + " (" + code.label() + ")";
+        return getMessage() + (getMessage().endsWith(".") ? " " : ". ") + hint + " (" + code.label() + ")";
+    }
+
+    /** The {@linkplain ErrorCode#hint() hint of the code}, with the name of a broker that is away. */
+    public String hint()
+    {
+        return hint;
     }
 
     /**
@@ -76,6 +86,12 @@ public class PerigeeException extends RuntimeException
     public static boolean isFinal(final ErrorCode code)
     {
         return code.kind().endsWait();
+    }
+
+    /** The detail of a broker that is away is its name, or a sentence. */
+    private static String hint(final ErrorCode code, final String detail)
+    {
+        return code.hint(ErrorCode.BROKER_AWAY == code && null != detail && Names.isTopic(detail) ? detail : "");
     }
 
     private static String message(final ErrorCode code, final String detail)

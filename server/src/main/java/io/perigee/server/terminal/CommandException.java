@@ -39,6 +39,13 @@ public final class CommandException extends RuntimeException
         this.hint = hint;
     }
 
+    /** This failure of one broker, with that broker's name in the command of the usual hint. */
+    public CommandException at(final String brokerName)
+    {
+        return code.hint().equals(hint) ?
+            new CommandException(code, getMessage(), code.hint(brokerName), getCause()) : this;
+    }
+
     public ErrorCode code()
     {
         return code;

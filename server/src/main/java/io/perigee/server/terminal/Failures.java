@@ -31,9 +31,10 @@ public final class Failures
             return (CommandException)failure;
         }
 
-        if (failure instanceof PerigeeException)
+        if (failure instanceof PerigeeException refusal)
         {
-            return of(((PerigeeException)failure).code(), failure);
+            return ErrorCode.BROKER_AWAY != refusal.code() ? of(refusal.code(), failure) :
+                new CommandException(refusal.code(), sentence(failure.getMessage()), refusal.hint(), failure);
         }
 
         if (failure instanceof PlacementException)

@@ -1,19 +1,13 @@
 package io.perigee.server.command;
 
 import io.perigee.process.Await;
-import io.perigee.server.NameServerProcess;
-import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,37 +18,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Commands while one of two brokers is away, and while a topic gains one. */
 @Tag("system")
 @Timeout(120)
-class AwayBrokerCommandSystemTest
+class AwayBrokerCommandSystemTest extends TwoBrokersFixture
 {
-    @TempDir
-    private Path directory;
-    private NameServerProcess nameServer;
-    private ChildCommand first;
-    private ChildCommand second;
-
-    @BeforeEach
-    void launch() throws Exception
-    {
-        nameServer = Servers.nameServer();
-        first = broker("b1");
-        second = broker("b2");
-        first.awaitLine("ready in ");
-        second.awaitLine("ready in ");
-    }
-
-    @AfterEach
-    void close()
-    {
-        first.close();
-        second.close();
-        nameServer.close();
-    }
-
     @Test
     void shouldNameTheBrokerUntilItIsRemoved()
     {
         run(ExitCode.OK, "topics create orders");
-        run(ExitCode.OK, "topics create local --cluster c-b1");
+        run(ExitCode.OK, "topics create local --cluster cluster-b1");
         run(ExitCode.OK, "pub orders one --broker b1");
         run(ExitCode.OK, "pub orders two --broker b2");
         run(ExitCode.OK, "sub orders --group risk --until end");
@@ -76,7 +46,10 @@ class AwayBrokerCommandSystemTest
         assertTrue(run(ExitCode.PARTIAL, "cluster --interval 1ms").lines().get(2).matches("b2 .* away"));
         assertEquals(List.of(), run(ExitCode.PARTIAL, "sub orders --group risk --until end").lines());
         run(ExitCode.OK, "topics describe local");
+        run(ExitCode.OK, "cluster drain b1");
+        assertTrue(Commands.runAt(nameServer.address(), "pub", "local", "x").err().contains("cluster resume b1"));
         run(ExitCode.OK, "cluster resume b1");
+        assertNamesAbsence(Commands.runAt(nameServer.address(), "pub", "orders", "x", "--broker", "b2"));
         assertTrue(run(ExitCode.FAILED, "topics describe order").err().contains("Did you mean 'orders'?"));
 
         assertFalse(run(ExitCode.PARTIAL, "topics").out().contains("fills"));
@@ -113,7 +86,7 @@ class AwayBrokerCommandSystemTest
     @Tag("long")
     void shouldReadAndReplyAtABrokerThatTheTopicGains() throws Exception
     {
-        run(ExitCode.OK, "topics create asked --cluster c-b1");
+        run(ExitCode.OK, "topics create asked --cluster cluster-b1");
         run(ExitCode.OK, "pub asked one");
         try (ChildCommand reader = start("sub", "asked", "--raw");
             ChildCommand responder = start("reply", "asked", "pong"))
@@ -142,12 +115,5 @@ class AwayBrokerCommandSystemTest
     {
         return ChildCommand.start(Files.createDirectories(directory.resolve(verb)), List.of(),
             verb, topic, argument, "-n", nameServer.address());
-    }
-
-    private ChildCommand broker(final String name) throws IOException
-    {
-        final Path data = Files.createDirectories(directory.resolve(name));
-        return ChildCommand.start(data, List.of(), "broker", "--nameserver", nameServer.address(), "--name", name,
-            "--cluster", "c-" + name, "--port", "0", "--data", data.resolve("data").toString(), "--idle", "backoff");
     }
 }

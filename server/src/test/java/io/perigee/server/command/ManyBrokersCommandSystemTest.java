@@ -6,19 +6,13 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.process.Await;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.server.NameServerProcess;
-import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,32 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 @Tag("system")
 @Timeout(120)
-class ManyBrokersCommandSystemTest
+class ManyBrokersCommandSystemTest extends TwoBrokersFixture
 {
-    @TempDir
-    private Path directory;
-    private NameServerProcess nameServer;
-    private ChildCommand first;
-    private ChildCommand second;
-
-    @BeforeEach
-    void launch() throws Exception
-    {
-        nameServer = Servers.nameServer();
-        first = broker("b1");
-        second = broker("b2");
-        first.awaitLine("ready in ");
-        second.awaitLine("ready in ");
-    }
-
-    @AfterEach
-    void close()
-    {
-        first.close();
-        second.close();
-        nameServer.close();
-    }
-
     @Test
     @Tag("long")
     void shouldUseAllBrokers() throws Exception
@@ -332,13 +302,5 @@ class ManyBrokersCommandSystemTest
     private Commands.Result run(final int exitCode, final String... arguments)
     {
         return Commands.runAt(nameServer.address(), arguments).expect(exitCode);
-    }
-
-    private ChildCommand broker(final String name) throws IOException
-    {
-        final Path data = Files.createDirectories(directory.resolve(name));
-        return ChildCommand.start(data, List.of(), "broker", "--nameserver", nameServer.address(), "--name", name,
-            "--cluster", "cluster-" + name, "--port", "0", "--data", data.resolve("data").toString(),
-            "--idle", "backoff");
     }
 }

@@ -142,14 +142,14 @@ public final class PublishRun
             }
             if (ErrorCode.BROKER_AWAY == publisher.fault() && 0 == publisher.topic().queueCount())
             {
-                fail(ErrorCode.BROKER_AWAY, "message " + offered + " is for broker " + broker.name() +
+                fail(broker, ErrorCode.BROKER_AWAY, "message " + offered + " is for broker " + broker.name() +
                     ", which is away", 1);
                 return;
             }
             if (isUnreachable(publisher))
             {
                 queues.poll();
-                fail(ErrorCode.BROKER_UNREACHABLE,
+                fail(broker, ErrorCode.BROKER_UNREACHABLE,
                     "message " + offered + " is for broker " + broker.name() + ", which does not answer", 1);
                 return;
             }
@@ -171,7 +171,7 @@ public final class PublishRun
         }
         else
         {
-            onRejected(publisher, result, message.bodyLength());
+            onRejected(broker, result, message.bodyLength());
         }
     }
 
@@ -194,8 +194,9 @@ public final class PublishRun
         return isBlocked;
     }
 
-    private void onRejected(final Publisher publisher, final long result, final int bodyLength)
+    private void onRejected(final TargetQueues.Broker broker, final long result, final int bodyLength)
     {
+        final Publisher publisher = broker.publisher();
         final ErrorCode code = OfferResults.codeOf(result, publisher.topic());
         if (Failures.isRefusal(code))
         {
@@ -206,14 +207,14 @@ public final class PublishRun
             final int maxBodyLength = Math.min(maxMessageLengthBytes, publisher.maxMessageLengthBytes());
             final boolean isBody = bodyLength > maxBodyLength;
             final int limit = isBody ? maxBodyLength : publisher.maxAttributesLengthBytes();
-            fail(ErrorCode.MESSAGE_TOO_LARGE, (isBody ? "message " + offered + " is" :
+            fail(broker, ErrorCode.MESSAGE_TOO_LARGE, (isBody ? "message " + offered + " is" :
                 "key, tag and headers of message " + offered + " are") + " longer than the limit of " + limit +
                 " bytes (" + Sizes.text(limit) + ", " +
                 (isBody ? "maxMessageLengthBytes" : "maxAttributesLengthBytes") + ")", 1);
         }
         else
         {
-            fail(code, code.sentence(), 1);
+            fail(broker, code, code.sentence(), 1);
         }
     }
 
@@ -281,12 +282,12 @@ public final class PublishRun
     }
 
     /** Prints each code at least once, since one may advise to send again and the next one forbid it. */
-    private void fail(final ErrorCode code, final String sentence, final int count)
+    private void fail(final TargetQueues.Broker broker, final ErrorCode code, final String sentence, final int count)
     {
         if (failed < MAX_ERRORS || !failedByCode.containsKey(code))
         {
             terminal.report(new CommandException(
-                code, count > 1 ? sentence + " (" + count + " messages)" : sentence), isJson);
+                code, count > 1 ? sentence + " (" + count + " messages)" : sentence).at(broker.name()), isJson);
         }
         countFailed(code, count);
     }
@@ -330,7 +331,7 @@ public final class PublishRun
             }
             else
             {
-                fail(code, code.sentence(), count);
+                fail(broker, code, code.sentence(), count);
             }
             for (int i = 0; !isQuiet && i < count; i++)
             {

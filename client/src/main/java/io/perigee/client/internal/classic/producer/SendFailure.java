@@ -45,8 +45,8 @@ final class SendFailure
         {
             return causedBy(code, new MQClientException(responseCode, describe(code)));
         }
-        return causedBy(
-            code, new MQBrokerException(responseCode, describe(code), brokerName.isEmpty() ? null : brokerName));
+        final String text = code.sentence() + ". " + code.hint(brokerName) + " (" + code.label() + ")";
+        return causedBy(code, new MQBrokerException(responseCode, text, brokerName.isEmpty() ? null : brokerName));
     }
 
     /** Access control has refused the message, its topic or the session. */
