@@ -220,6 +220,7 @@ final class BrokerCommand implements Callable<Integer>
     {
         try
         {
+            Unit.BYTE.checkUnambiguous(text);
             final long length = Unit.BYTE.parse(text, "no unit");
             if (length >= 0)
             {
