@@ -511,6 +511,7 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="transactionId" id="3" type="int64"/>
     <field name="wanted" id="4" type="int32" description="1 commit, 2 roll back, 0 answers a check without an outcome, and its reply has the partOffset -1"/>
+    <field name="previousId" id="6" type="int64" description="While this other transaction is open, the answer is PG-2026; 0 for none"/>
     <data name="groupName" id="5" type="text" description="Of the producer; empty for an operator"/>
   </sbe:message>
 

@@ -413,7 +413,18 @@ public interface Admin extends AutoCloseable
      * @throws PerigeeException with TRANSACTION_NOT_FOUND if the broker does not know the transaction, or with another
      *                          code if it has already ended with a different outcome than the requested one.
      */
-    void endTransaction(long transactionId, boolean isCommit);
+    default void endTransaction(final long transactionId, final boolean isCommit)
+    {
+        endTransactions(List.of(transactionId), isCommit);
+    }
+
+    /**
+     * End transactions in the order of a list, with many requests in flight.
+     *
+     * @throws PerigeeException for the first one that fails, as {@link #endTransaction} does. Those before it have
+     *                          ended. Later ones can have ended too, unless it is still open.
+     */
+    void endTransactions(List<Long> transactionIds, boolean isCommit);
 
     /**
      * List the brokers of the NameServers, with those that are {@linkplain BrokerInfo#isAway() away}.

@@ -94,7 +94,7 @@ public enum ErrorCode
     TOPIC_NOT_READABLE(1017, "the topic may not be read", "Change its permission: topics alter."),
     /** The broker accepts no messages before its maintenance. */
     BROKER_DRAINED(1018, "the broker accepts no messages until it is resumed",
-        "Send to another broker, or resume this one: cluster resume."),
+        "Send to another broker, or run 'perigee cluster resume NAME'."),
     /** An administrative change from another host without the operator's token. */
     NOT_AUTHORIZED(1019, "administrative changes from another host need the operator's token",
         "Run the command on the broker's host, or set perigee.client.admin.token to perigee.broker.admin.token."),
@@ -554,6 +554,13 @@ public enum ErrorCode
     public String hint()
     {
         return hint;
+    }
+
+    /** The {@link #hint()} for an error of one broker, with that broker's name in its command. */
+    public String hint(final String brokerName)
+    {
+        final boolean namesBroker = BROKER_AWAY == this || BROKER_DRAINED == this || STORAGE_FULL == this;
+        return namesBroker && !brokerName.isEmpty() ? hint.replace("NAME", brokerName) : hint;
     }
 
     /** A message about this error, followed by the {@link #hint()}. */

@@ -17,6 +17,8 @@ final class TransactionEndRequest extends TransactionRequest
     private String group;
     /** Whether it answers a check without an outcome. */
     private boolean isUndecided;
+    /** Of a transaction that must end first, so that requests in flight keep their order; 0 for none. */
+    private long previousId;
 
     TransactionEndRequest(final TransactionCoordinator transactions)
     {
@@ -28,6 +30,7 @@ final class TransactionEndRequest extends TransactionRequest
     {
         final TransactionEndDecoder frame = new TransactionEndDecoder().wrapAndApplyHeader(buffer, offset, header);
         id = frame.transactionId();
+        previousId = frame.previousId();
         wanted = TransactionOutcome.of(frame.wanted());
         group = frame.groupName();
         isUndecided = 0 == frame.wanted() && !group.isEmpty();
@@ -70,6 +73,12 @@ final class TransactionEndRequest extends TransactionRequest
             return finish(ErrorCode.OK);
         }
 
+        if (isPreviousOpen())
+        {
+            transactions.records.prefetch(open);
+            return finish(ErrorCode.TRANSACTION_LOADING);
+        }
+
         final long nowMs = transactions.schedule.nowMs();
         final long result = TransactionOutcome.COMMITTED == wanted ?
             transactions.records.commit(open) : transactions.records.rollBack(open);
@@ -85,5 +94,11 @@ final class TransactionEndRequest extends TransactionRequest
     public boolean storesMessage()
     {
         return ErrorCode.OK.status() == status && !isUndecided;
+    }
+
+    private boolean isPreviousOpen()
+    {
+        final Transaction previous = transactions.table.get(previousId);
+        return null != previous && !previous.isEnding();
     }
 }

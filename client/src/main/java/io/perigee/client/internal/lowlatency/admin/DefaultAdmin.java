@@ -329,10 +329,10 @@ public final class DefaultAdmin implements Admin
     }
 
     @Override
-    public void endTransaction(final long transactionId, final boolean isCommit)
+    public void endTransactions(final List<Long> transactionIds, final boolean isCommit)
     {
         checkWhole("");
-        TransactionCalls.end(calls, transactionId, isCommit);
+        TransactionCalls.end(calls, transactionIds, isCommit);
     }
 
     @Override
