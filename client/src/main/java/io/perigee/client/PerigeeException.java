@@ -1,7 +1,6 @@
 package io.perigee.client;
 
 import io.perigee.client.internal.shared.AccessRefusals;
-import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import io.perigee.transport.TransportException;
@@ -91,7 +90,7 @@ public class PerigeeException extends RuntimeException
     /** The detail of a broker that is away is its name, or a sentence. */
     private static String hint(final ErrorCode code, final String detail)
     {
-        return code.hint(ErrorCode.BROKER_AWAY == code && null != detail && Names.isTopic(detail) ? detail : "");
+        return code.hint(ErrorCode.BROKER_AWAY == code && null != detail && !detail.contains(" ") ? detail : "");
     }
 
     private static String message(final ErrorCode code, final String detail)
