@@ -17,7 +17,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * optional {@link Inputs}, and a CRC32C of all that.
  * <p>
  * The chunks hold the saved state. Those of a moved snapshot continue with its <i>tail</i>: for each move the last
- * progress message, and then the inputs that the service had applied since, all as they are delivered.
+ * progress message, and then the inputs that the service had applied since, all as they are delivered. A move that
+ * skips missed inputs adds all intact inputs before the last damage. If the service had applied a missed input, that
+ * move repeats its progress message at the gap: the later outputs up to that message count as stored, and are not
+ * compared.
  *
  * @param bookmark    after which the inputs continue.
  * @param progressEnd queue offset of the first progress message that concerns later inputs.

@@ -16,6 +16,7 @@ import io.perigee.protocol.ServiceNames;
  * @param manifest    of the snapshot.
  * @param flag        of the manifest's message.
  * @param hasInputs   whether the log holds all inputs and progress messages that follow the snapshot.
+ * @param mustSkip    whether an operator has asked to give up the inputs that cannot be read.
  * @param position    from which retention must keep the log.
  */
 record KeptSnapshot(
@@ -27,6 +28,7 @@ record KeptSnapshot(
     Manifest manifest,
     int flag,
     boolean hasInputs,
+    boolean mustSkip,
     long position)
 {
     TopicQueue steps()

@@ -12,8 +12,7 @@ final class QueueReader
     final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     /** At the last message that was read, until {@link #release()}. */
     final MessageCursor message = new MessageCursor();
-
-    private final LogReader reader;
+    final LogReader reader;
 
     QueueReader(final LogReader reader)
     {

@@ -25,6 +25,7 @@ public final class SnapshotAppender implements Feature.Timed
     private volatile Copies current;
     /** 0 unless the broker leads. */
     private volatile long movePosition;
+    private volatile boolean isLeading;
     private volatile int endedTerms;
     private long nextNs;
     private long retryNs;
@@ -82,6 +83,7 @@ public final class SnapshotAppender implements Feature.Timed
     {
         nextNs = nowNs;
         retryNs = nowNs;
+        isLeading = true;
 
         return true;
     }
@@ -90,6 +92,7 @@ public final class SnapshotAppender implements Feature.Timed
     public void endTerm()
     {
         movePosition = 0;
+        isLeading = false;
         endedTerms++;
     }
 
@@ -133,6 +136,12 @@ public final class SnapshotAppender implements Feature.Timed
         return movePosition;
     }
 
+    /** Any thread. */
+    boolean isLeading()
+    {
+        return isLeading;
+    }
+
     int maxBodyLength()
     {
         return writer.maxPayloadLength();
@@ -142,7 +151,7 @@ public final class SnapshotAppender implements Feature.Timed
     Copies begin(final KeptSnapshot snapshot, final int id)
     {
         final Copies copies = new Copies(snapshot, id, endedTerms);
-        copies.isCancelled = 0 == movePosition;
+        copies.isCancelled = !isLeading;
         current = copies;
 
         return copies;

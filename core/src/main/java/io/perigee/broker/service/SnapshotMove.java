@@ -17,10 +17,11 @@ import java.util.zip.CRC32C;
  * <ol>
  * <li>Copy its chunks.</li>
  * <li>Add the last progress message to the tail, if one follows the snapshot.</li>
- * <li>Add the inputs that this message covers, and ticks.</li>
+ * <li>If an operator has asked for a skip, find the last damage in the log.</li>
+ * <li>Add the inputs that this message covers or that precede that damage, and ticks.</li>
  * <li>Append a manifest. Its bookmark is before the next input, or else before the first new chunk.</li>
  * </ol>
- * A record that cannot be read makes it wait, so that nothing is lost which a repair could bring back.
+ * Without a skip, a record that cannot be read makes it wait, so that nothing is lost which a repair could bring back.
  */
 final class SnapshotMove
 {
@@ -30,7 +31,7 @@ final class SnapshotMove
 
     private enum Stage
     {
-        CHUNKS, PROGRESS, INPUTS, MANIFEST, APPENDING
+        CHUNKS, PROGRESS, DAMAGE, INPUTS, MANIFEST, APPENDING
     }
 
     final KeptSnapshot snapshot;
@@ -45,7 +46,10 @@ final class SnapshotMove
     private final SnapshotAppender.Copies copies;
     private final int chunkLength;
     private final boolean copiesInputs;
+    private final String stranger;
     private final long logStart;
+    /** The move begins again when retention passes this position. */
+    private final long neededPosition;
     private Stage stage = Stage.CHUNKS;
     private int unsentOffset;
     private int unsentEnd;
@@ -56,14 +60,22 @@ final class SnapshotMove
     private long progressEnd;
     private long progressOffset;
     private long appliedPosition = -1;
+    private long lastGapPosition = -1;
+    /** The last progress message, until it is repeated at a gap. */
+    private byte[] progress;
+    private DamageSearch damage;
     private InputMerge inputs;
     private Manifest.Mark bookmark;
     private boolean areWaiting = true;
+    /** Whether the last read has failed for good, and an operator has accepted that. */
+    private boolean isGivenUp;
     private String obstacle;
 
+    /** @param stranger a user who may read the snapshot and not the inputs, which must wait then; null for none. */
     SnapshotMove(
         final KeptSnapshot snapshot,
         final boolean copiesInputs,
+        final String stranger,
         final CommitLog log,
         final TopicTable topics,
         final QueueReader reader,
@@ -71,6 +83,7 @@ final class SnapshotMove
     {
         this.snapshot = snapshot;
         this.copiesInputs = copiesInputs;
+        this.stranger = stranger;
         this.log = log;
         this.topics = topics;
         this.reader = reader;
@@ -79,6 +92,7 @@ final class SnapshotMove
         copies = appender.begin(snapshot, 31 * old.id() + Long.hashCode(log.appendPosition()));
         chunkLength = Math.min(CHUNK_LENGTH, appender.maxBodyLength());
         logStart = log.minPosition();
+        neededPosition = Math.min(snapshot.position(), copiesInputs ? old.bookmark().nextPosition() : Long.MAX_VALUE);
         nextChunk = old.firstChunk();
         bookmark = old.bookmark();
         progressEnd = copiesInputs ?
@@ -94,7 +108,7 @@ final class SnapshotMove
     /** Whether its manifest or a newer one is in the queue, or the move must begin again. */
     boolean isEnded()
     {
-        return appender.isOver(copies) || logStart != log.minPosition() ||
+        return appender.isOver(copies) || log.minPosition() > Math.max(logStart, neededPosition) ||
             snapshot.manifests().consumeQueue().maxOffset() != snapshot.manifestEnd() ||
             null == topics.byId(snapshot.progress().id()) || null == topics.byId(snapshot.chunks().topicId());
     }
@@ -133,6 +147,7 @@ final class SnapshotMove
         {
             case CHUNKS -> nextChunk <= old.lastChunk() ? copyChunk() : endChunks();
             case PROGRESS -> copyProgress();
+            case DAMAGE -> searchDamage();
             case INPUTS -> inputs.isLocated() ? copyInput(inputs.first()) : locateInput();
             case MANIFEST -> unsentEnd > unsentOffset ? sendChunk() : sendManifest();
             case APPENDING -> false;
@@ -183,11 +198,13 @@ final class SnapshotMove
 
     private boolean copyProgress()
     {
-        if (progressOffset >= old.progressEnd())
+        final ConsumeQueue steps = snapshot.steps().consumeQueue();
+        if (progressOffset >= Math.max(old.progressEnd(), steps.minOffset()))
         {
-            if (!read(snapshot.steps().consumeQueue(), progressOffset))
+            if (!read(steps, progressOffset))
             {
-                return false;
+                progressOffset -= isGivenUp ? 1 : 0;
+                return isGivenUp;
             }
             progressOffset--;
             final RecordView step = reader.message.view();
@@ -196,12 +213,44 @@ final class SnapshotMove
                 return true;
             }
             appliedPosition = ProgressLayout.lastPosition(step.buffer(), step.bodyOffset(), step.bodyLength());
-            addMessage();
+            progress = message();
+            add(progress);
+        }
+        if (!snapshot.hasInputs())
+        {
+            markGap();
         }
         inputs = new InputMerge(old, copies.firstPosition, topics, reader);
-        stage = Stage.INPUTS;
+        damage = !snapshot.mustSkip() ?
+            null : new DamageSearch(log, reader.reader, old.bookmark().position(), copies.firstPosition);
+        stage = null == damage ? Stage.INPUTS : Stage.DAMAGE;
 
         return true;
+    }
+
+    private boolean searchDamage()
+    {
+        if (damage.isDone())
+        {
+            lastGapPosition = damage.lastPosition;
+            stage = Stage.INPUTS;
+            return true;
+        }
+
+        final boolean isRead = damage.advance();
+        obstacle = isRead ? obstacle : damageAt(damage.position);
+
+        return isRead;
+    }
+
+    /** Without an input that the service had applied, it cannot compute the stored outputs again. */
+    private void markGap()
+    {
+        if (null != progress)
+        {
+            add(progress);
+            progress = null;
+        }
     }
 
     private boolean locateInput()
@@ -222,11 +271,18 @@ final class SnapshotMove
         }
         if (!read(input.queue, input.offset))
         {
-            return false;
+            return isGivenUp && skipInput(input);
         }
-        if (input.position > appliedPosition && snapshot.ticksId() != input.topicId)
+        final boolean isTick = snapshot.ticksId() == input.topicId;
+        if (!isTick && input.position > Math.max(appliedPosition, lastGapPosition))
         {
             return continueAt(input.position, reader.message.term());
+        }
+        if (!isTick && null != stranger)
+        {
+            obstacle = "because user " + stranger + " may read " + snapshot.names().snapshots() +
+                " and not all inputs of the service: correct the policy";
+            return false;
         }
         if (length + reader.message.length() > Manifest.MAX_LENGTH)
         {
@@ -234,7 +290,18 @@ final class SnapshotMove
             return false;
         }
 
-        addMessage();
+        add(message());
+        inputs.passFirst();
+
+        return true;
+    }
+
+    private boolean skipInput(final InputMerge.Input input)
+    {
+        if (input.position <= appliedPosition)
+        {
+            markGap();
+        }
         inputs.passFirst();
 
         return true;
@@ -267,20 +334,25 @@ final class SnapshotMove
 
     private boolean read(final ConsumeQueue queue, final long offset)
     {
-        final boolean isRead = reader.read(queue, offset);
-        if (!isRead)
+        if (reader.read(queue, offset))
         {
-            obstacle = reader.locate(queue, offset) ? damageAt(reader.entry.recordPosition()) : UNREADABLE_QUEUE;
+            return true;
         }
 
-        return isRead;
+        final boolean isLocated = reader.locate(queue, offset);
+        obstacle = isLocated ? damageAt(reader.entry.recordPosition()) : UNREADABLE_QUEUE;
+        isGivenUp = isLocated && !log.repairs().request(reader.entry.recordPosition()) && snapshot.mustSkip();
+
+        // The damaged copy may have been that of the tail window, which has moved on since.
+        return isGivenUp && reader.read(queue, offset);
     }
 
-    private void addMessage()
+    private byte[] message()
     {
         final byte[] record = new byte[reader.message.length()];
         reader.message.copyTo(new UnsafeBuffer(record));
-        add(record);
+
+        return record;
     }
 
     private void add(final byte[] bytes)

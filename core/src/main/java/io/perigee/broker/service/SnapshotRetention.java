@@ -1,6 +1,7 @@
 package io.perigee.broker.service;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.StoredPolicy;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
@@ -15,6 +16,7 @@ import io.perigee.protocol.access.SecurityMode;
 import io.perigee.protocol.access.SystemTopics;
 import io.perigee.transport.TransportException;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +26,9 @@ import static io.perigee.platform.idle.WaitPlan.FOREVER;
 import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
- * Finds the position from which services need the log. At the leader it moves their snapshots, the oldest first. Runs
- * on the thread of retention, and waits for the disk.
+ * Finds the position from which services need the log. At the leader it moves their snapshots, the oldest first, and
+ * before those a snapshot whose missed inputs an operator has given up. Runs on the thread of retention, and waits for
+ * the disk.
  */
 public final class SnapshotRetention implements Duty
 {
@@ -34,6 +37,8 @@ public final class SnapshotRetention implements Duty
     private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
     /** The last messages of a queue among which an intact manifest is searched. */
     private static final int MAX_MANIFESTS = 8;
+    /** So many requests for a skip do not count among those messages. */
+    private static final int MAX_SKIP_REQUESTS = 1024;
 
     private final BrokerContext ctx;
     private final CommitLog log;
@@ -42,11 +47,21 @@ public final class SnapshotRetention implements Duty
     private final QueueReader reader;
     /** Null without services. */
     private KeptSnapshot oldest;
+    /** Null unless an operator has asked for a skip. */
+    private KeptSnapshot skipping;
+    /** Of the last search: the version of the topics, each queue of manifests, and the sum of their ends. */
+    private long topicsVersion = -1;
+    private final List<ConsumeQueue> manifestQueues = new ArrayList<>();
+    private long manifestCount;
     /** False if the search has met a consume queue whose file is not open yet. */
     private boolean isSearchComplete;
     private boolean isSearchDue = true;
     private long nextSearchNs;
     private SnapshotMove move;
+    /** Under which the move has begun. */
+    private StoredPolicy movePolicy;
+    private boolean isMoveStalled;
+    private boolean isDamageReported;
     private long reportNs;
     /** A service whose newest manifest cannot be read, and the position of that record; null without one. */
     private String damagedService;
@@ -93,7 +108,9 @@ public final class SnapshotRetention implements Duty
             nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
             isSearchDue = true;
             reportDamage(nowNs);
+            beginSkip(nowNs);
             beginMove(nowNs);
+            ctx.replica().isHeldByService = isMoveStalled || isDamageReported;
         }
 
         return null == move ? 0 : continueMove(nowNs);
@@ -121,10 +138,12 @@ public final class SnapshotRetention implements Duty
         if (null == damagedService)
         {
             damageReportNs = nowNs + STALL_NS;
+            isDamageReported = false;
         }
         else if (nowNs - damageReportNs >= 0)
         {
             damageReportNs = nowNs + REPORT_INTERVAL_NS;
+            isDamageReported = true;
             log.repairs().request(damagedPosition);
             report(damagedService, SnapshotMove.damageAt(damagedPosition));
         }
@@ -137,6 +156,29 @@ public final class SnapshotRetention implements Duty
             ": service '" + service + "', " + obstacle + ". " + code.hint().replace("SERVICE", service)));
     }
 
+    private void beginSkip(final long nowNs)
+    {
+        if (!appender.isLeading() || null != move && move.snapshot.mustSkip())
+        {
+            return;
+        }
+
+        long count = 0;
+        for (int i = 0; i < manifestQueues.size(); i++)
+        {
+            count += manifestQueues.get(i).maxOffset();
+        }
+        if (count != manifestCount || topics.version() != topicsVersion || null != skipping || !isSearchComplete)
+        {
+            search();
+        }
+        if (null != skipping && isSearchComplete)
+        {
+            endMove();
+            begin(skipping, nowNs);
+        }
+    }
+
     private void beginMove(final long nowNs)
     {
         // The search tells the appender the length of the snapshots, so the first position may be too high.
@@ -147,19 +189,47 @@ public final class SnapshotRetention implements Duty
             if (oldestPosition() < movePosition && isSearchComplete && null == damagedService &&
                 appender.lengthBytes <= lengthBefore)
             {
-                move = new SnapshotMove(oldest, mayCopyInputs(oldest), log, topics, reader, appender);
-                reportNs = nowNs + STALL_NS;
+                begin(oldest, nowNs);
             }
         }
     }
 
-    private int continueMove(final long nowNs)
+    /**
+     * Any writer of a manifest can name any topic, so the copies must not reach a user who may not read that. Retention
+     * waits for such inputs, unless a writer who may not read them could have caused the wait.
+     */
+    private void begin(final KeptSnapshot kept, final long nowNs)
     {
-        if (move.isEnded())
+        movePolicy = ctx.access().policy();
+        final boolean hasInputs = kept.hasInputs() || kept.mustSkip() && !kept.manifest().inputs().topics().isEmpty();
+        final String stranger = hasInputs ? stranger(kept, Right.READ, kept.names().snapshots()) : null;
+        final String writer = null == stranger ? null : stranger(kept, Right.WRITE, kept.names().progress());
+        if (null != writer)
+        {
+            ctx.noticeHandler().accept("service '" + kept.names().service() + "' keeps its snapshot past retention, " +
+                "but not the inputs after it, because user " + writer + " may write " + kept.names().progress() +
+                " and not read all of them: start the service, and correct the policy");
+        }
+        move = new SnapshotMove(kept, hasInputs && null == writer, stranger, log, topics, reader, appender);
+        reportNs = nowNs + STALL_NS;
+    }
+
+    private void endMove()
+    {
+        if (null != move)
         {
             move.cancel();
-            move = null;
-            isSearchDue = true;
+        }
+        move = null;
+        isMoveStalled = false;
+        isSearchDue = true;
+    }
+
+    private int continueMove(final long nowNs)
+    {
+        if (move.isEnded() || movePolicy != ctx.access().policy())
+        {
+            endMove();
             return 1;
         }
 
@@ -168,9 +238,11 @@ public final class SnapshotRetention implements Duty
         if (workCount > 0)
         {
             reportNs = nowNs + STALL_NS;
+            isMoveStalled = false;
         }
         else if (nowNs - reportNs >= 0)
         {
+            isMoveStalled = true;
             reportNs = nowNs + REPORT_INTERVAL_NS;
             report(move.snapshot.names().service(), move.obstacle());
         }
@@ -183,6 +255,10 @@ public final class SnapshotRetention implements Duty
         isSearchDue = false;
         isSearchComplete = true;
         oldest = null;
+        skipping = null;
+        topicsVersion = topics.version();
+        manifestQueues.clear();
+        manifestCount = 0;
         damagedService = null;
         long lengthBytes = 0;
         // The table's own index by name belongs to the sequencer.
@@ -202,6 +278,7 @@ public final class SnapshotRetention implements Duty
                 null == chunks ? null : newestSnapshot(names, topic, chunks, byName.get(names.ticks()));
             if (null != kept)
             {
+                skipping = kept.mustSkip() ? kept : skipping;
                 lengthBytes += kept.manifest().length();
                 oldest = null == oldest || kept.position() < oldest.position() ? kept : oldest;
             }
@@ -216,7 +293,10 @@ public final class SnapshotRetention implements Duty
     {
         final ConsumeQueue manifests = progress.queue(ServiceNames.MANIFEST_QUEUE).consumeQueue();
         final long end = manifests.maxOffset();
-        for (long offset = end - 1; offset >= Math.max(0, end - MAX_MANIFESTS); offset--)
+        manifestQueues.add(manifests);
+        manifestCount += end;
+        int skipCount = 0;
+        for (long offset = end - 1; offset >= Math.max(0, end - MAX_MANIFESTS - skipCount); offset--)
         {
             final long position = positionOf(manifests, offset);
             final RecordView message = reader.read(manifests, offset) ? reader.message.view() : null;
@@ -226,12 +306,11 @@ public final class SnapshotRetention implements Duty
                 damagedPosition = position;
                 return null;
             }
+            skipCount = Math.min(MAX_SKIP_REQUESTS, skipCount + (isSkipRequest(message) ? 1 : 0));
             final Manifest manifest =
                 null == message ? null : Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
             final ConsumeQueue chunkQueue = chunks.queue(0).consumeQueue();
-            if (null != manifest && 0 != log.lastSharedTerm(manifest.bookmark().logId()) &&
-                manifest.bookmark().position() < position &&
-                manifest.firstChunk() >= chunkQueue.minOffset() && manifest.lastChunk() < chunkQueue.maxOffset())
+            if (null != manifest && isWhole(manifest, position, chunkQueue))
             {
                 final ConsumeQueue steps = progress.queue(ServiceNames.PROGRESS_QUEUE).consumeQueue();
                 final boolean hasInputs = manifest.progressEnd() >= steps.minOffset() && hasInputs(manifest);
@@ -240,12 +319,24 @@ public final class SnapshotRetention implements Duty
                 final long chunkPosition = positionOf(chunkQueue, manifest.firstChunk());
 
                 return new KeptSnapshot(names, progress, chunks.queue(0), null == ticks ? 0 : ticks.id(), end,
-                    manifest, message.userFlag(), hasInputs,
+                    manifest, message.userFlag(), hasInputs, skipCount > 0,
                     Math.max(log.minPosition(), Math.min(position, Math.min(inputsPosition, chunkPosition))));
             }
         }
 
         return null;
+    }
+
+    private static boolean isSkipRequest(final RecordView message)
+    {
+        return null != message &&
+            ServiceNames.isSkipRequest(message.buffer(), message.bodyOffset(), message.bodyLength());
+    }
+
+    private boolean isWhole(final Manifest manifest, final long position, final ConsumeQueue chunks)
+    {
+        return 0 != log.lastSharedTerm(manifest.bookmark().logId()) && manifest.bookmark().position() < position &&
+            manifest.firstChunk() >= chunks.minOffset() && manifest.lastChunk() < chunks.maxOffset();
     }
 
     private boolean isInLog(final long position)
@@ -272,28 +363,21 @@ public final class SnapshotRetention implements Duty
             topic.consumeQueues().stream().allMatch((queue) -> queue.isCompleteFrom(position))));
     }
 
-    /** Any writer of a manifest can name any topic, so the copies must not reach a user who may not read that. */
-    private boolean mayCopyInputs(final KeptSnapshot kept)
+    /** The first user who has a right to a topic, and may not read all inputs of a snapshot; null for none. */
+    private String stranger(final KeptSnapshot kept, final Right right, final String topic)
     {
-        if (!kept.hasInputs() || SecurityMode.OFF == ctx.securityMode())
+        if (SecurityMode.OFF == ctx.securityMode())
         {
-            return kept.hasInputs();
+            return null;
         }
 
-        final String snapshots = kept.names().snapshots();
         final List<String> inputs = kept.manifest().inputs().topics().stream()
-            .map((input) -> topics.nameOf(input.topicId())).toList();
-        final List<String> strangers = ctx.access().policy().policy().decode().users().entrySet().stream()
-            .filter((user) -> user.getValue().allows(Right.READ, snapshots) && !inputs.stream().allMatch((input) ->
-            null != input && !SystemTopics.REPLY.equals(input) && user.getValue().allows(Right.READ, input)))
-            .map((user) -> user.getKey()).sorted().toList();
-        if (!strangers.isEmpty())
-        {
-            ctx.noticeHandler().accept("service '" + kept.names().service() + "' keeps its snapshot past retention, " +
-                "but not the inputs after it, because user " + strangers.get(0) + " may read " + snapshots +
-                " and not all of " + inputs + ": start the service, and correct the policy");
-        }
+            .filter((input) -> kept.ticksId() != input.topicId()).map((input) -> topics.nameOf(input.topicId()))
+            .toList();
 
-        return strangers.isEmpty();
+        return movePolicy.policy().decode().users().entrySet().stream()
+            .filter((user) -> user.getValue().allows(right, topic) && !inputs.stream().allMatch((input) ->
+            null != input && !SystemTopics.REPLY.equals(input) && user.getValue().allows(Right.READ, input)))
+            .map((user) -> user.getKey()).sorted().findFirst().orElse(null);
     }
 }

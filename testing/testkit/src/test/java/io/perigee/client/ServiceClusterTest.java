@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.ServiceInstance.Role;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ServiceNames;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
@@ -118,11 +119,56 @@ class ServiceClusterTest
             TIMEOUT, () -> fills.poll((fill) -> assertEquals("3c", ClientFixture.body(fill)), 1) > 0);
     }
 
+    @PerigeeSimulation(topics = { "orders:2", "fills:1", "other:1" }, settings = {
+        MESSAGE, SEGMENT, CHECKPOINT, RETENTION })
+    void shouldSkipAnExpiredInputAlsoIfTheLeaderChangesAfterTheRequest(final SimulatedCluster cluster)
+    {
+        final PerigeeClient user = runAndKill(cluster);
+        send(cluster, user, "orders", 0, "missed");
+        outlastSnapshot(cluster, user);
+        ClientFixture.assertCode(ErrorCode.BOOKMARK_EXPIRED, () -> start(null, ""));
+
+        send(cluster, user, "counter%progress", ServiceNames.MANIFEST_QUEUE, ServiceNames.SKIP_REQUEST);
+        cluster.kill(cluster.leader());
+        send(cluster, user, "orders", 1, "c");
+        cluster.advance(Duration.ofSeconds(1));
+        final ServiceInstance next = start(null, "");
+        cluster.poll(clients.get(3), next::poll);
+        final Subscriber fills = user.addSubscriber(new Subscription().topic("fills"));
+        cluster.await(TIMEOUT, () -> fills.poll((fill) -> assertEquals("3c", ClientFixture.body(fill)), 1) > 0);
+    }
+
+    @PerigeeSimulation(topics = { "orders:2", "fills:1", "other:1" }, replicas = 1, settings = {
+        MESSAGE, SEGMENT, CHECKPOINT, RETENTION })
+    void shouldHoldTheInputsThatAReaderOfTheSnapshotsMustNotGet(final SimulatedCluster cluster)
+    {
+        grant(cluster, List.of("counter%*"), List.of());
+        final PerigeeClient user = runAndKill(cluster);
+        try (Admin admin = user.admin("b0").timeout(TIMEOUT))
+        {
+            for (int i = 0; i < 70; i++)
+            {
+                send(cluster, user, "other", 0, "x".repeat(60_000));
+                cluster.advance(Duration.ofMillis(200));
+            }
+            assertTrue(admin.queueOffsets("counter%snapshots", 0).maxOffset() > 1, "no move has begun");
+            assertEquals(1, admin.queueOffsets("counter%progress", 1).maxOffset());
+        }
+
+        grant(cluster, List.of(), List.of());
+        outlastSnapshot(cluster, user);
+        send(cluster, user, "orders", 1, "c");
+        final ServiceInstance next = start(null, "");
+        cluster.poll(clients.get(2), next::poll);
+        final Subscriber fills = user.addSubscriber(new Subscription().topic("fills"));
+        cluster.await(TIMEOUT, () -> fills.poll((fill) -> assertEquals("3c", ClientFixture.body(fill)), 1) > 0);
+    }
+
     @PerigeeSimulation(topics = { "orders:2", "fills:1", "other:1" }, replicas = 1, settings = {
         MESSAGE, SEGMENT, CHECKPOINT, RETENTION })
     void shouldCopyNoInputsToWhereAUserWithoutTheRightCouldReadThem(final SimulatedCluster cluster)
     {
-        grant(cluster, List.of("counter%*"), List.of());
+        grant(cluster, List.of("counter%*"), List.of("counter%*"));
         final PerigeeClient user = runAndKill(cluster);
         outlastSnapshot(cluster, user);
 

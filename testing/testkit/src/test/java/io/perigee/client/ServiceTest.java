@@ -10,6 +10,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
@@ -425,7 +426,80 @@ class ServiceTest extends ClientFixture
         flood();
 
         assertTrue(monitored().isExpired());
-        assertStops(ErrorCode.BOOKMARK_EXPIRED, "", () -> start(new CountingService()));
+        assertStops(ErrorCode.BOOKMARK_EXPIRED, NAMES.skipCommand(), () -> start(new CountingService()));
+        assertEquals(ErrorCode.BOOKMARK_EXPIRED, running.remove(running.size() - 1).fault());
+
+        broker.store(0, "b");
+        skip();
+        assertFalse(monitored().isExpired());
+        start(new CountingService());
+        runAndApply(new CountingService(), "c");
+        assertEquals(List.of("2b", "3c"), fills());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1a 2b 3c 4d 5e", "true, 1a 2b 3lost 4c 5lost 6d 5e"})
+    void shouldSkipOnlyTheDamagedInputsAtTheCommandOfAnOperator(final boolean areApplied, final String outputs)
+    {
+        final ServiceInstance first = runAndApply(new CountingService(), "a");
+        if (!areApplied)
+        {
+            first.close();
+        }
+        Stream.of("b", "lost", "c", "lost", "d").forEach(this::apply);
+        first.close();
+        final List<Long> positions = broker.stored("orders").stream().map(StoredMessage::record)
+            .filter((input) -> "lost".equals(body(input))).map(RecordView::position).toList();
+        broker.restart((ctx) -> ctx.errorHandler((error) -> assertTrue(error.getMessage().contains("checksum"))));
+        positions.forEach(this::damage);
+        assertStops(ErrorCode.LOG_DAMAGED, NAMES.skipCommand(), () -> runAndApply(new CountingService()));
+        running.clear();
+        assertCode(ErrorCode.LOG_DAMAGED, () -> replay(new CountingService()));
+
+        skip();
+        start(new CountingService());
+        start(new CountingService());
+        broker.store(0, "e");
+        await(() -> fills().contains("5e") && running.stream().allMatch(ServiceInstance::isConfirmed));
+        assertEquals(List.of(outputs.split(" ")), fills());
+        assertNull(replay(new CountingService()).difference());
+    }
+
+    @Test
+    void shouldSkipDamageInAnotherTopic()
+    {
+        broker.admin().createTopic("other", 1);
+        runAndApply(new CountingService(), "a").close();
+        broker.store(0, "b");
+        broker.store("other", message(0, "lost"));
+        final long position = broker.stored("other").get(0).record().position();
+        broker.store(0, "c");
+        broker.restart((ctx) -> ctx.errorHandler((error) -> assertTrue(error.getMessage().contains("checksum"))));
+        damage(position);
+        assertStops(ErrorCode.LOG_DAMAGED, NAMES.skipCommand(), () -> runAndApply(new CountingService()));
+        running.clear();
+
+        skip();
+        runAndApply(new CountingService(), "d");
+        assertEquals(List.of("1a", "2b", "3c", "4d"), fills());
+    }
+
+    @Test
+    void shouldCopyALargeSnapshotOnceWhileRetentionRemovesOlderSegments()
+    {
+        broker.admin().createTopic("other", 1);
+        flood();
+        final CountingService large = new CountingService();
+        large.paddingLength = 4 * MAX_MESSAGE_LENGTH;
+        runAndApply(large, "a").close();
+        final long chunkCount = broker.admin().queueOffsets(NAMES.snapshots(), 0).maxOffset();
+        IntStream.range(0, 6).forEach((i) -> flood());
+
+        final long manifestCount = manifestCount();
+        broker.restart(this::shortenRetention);
+        await(() -> manifestCount() > manifestCount);
+        final long copyCount = broker.admin().queueOffsets(NAMES.snapshots(), 0).maxOffset() - chunkCount;
+        assertTrue(copyCount <= large.paddingLength / (64 * 1024) + 2, copyCount + " chunks");
     }
 
     @ParameterizedTest
@@ -438,17 +512,17 @@ class ServiceTest extends ClientFixture
             .mapToLong((it) -> it.record().position()).max().orElseThrow();
         final List<String> errors = new ArrayList<>();
         broker.restart((ctx) -> shortenRetention(ctx.errorHandler((error) -> errors.add(error.getMessage()))));
-        broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
-            file.endsWith(DirectoryLayout.COMMIT_LOG + "/00000000000000000000"))
-            .forEach((file) -> broker.disk.flipBit(file, position + RecordLayout.TOPIC_ID_OFFSET, 4));
+        damage(position);
         flood();
         passMs(11_000);
+        assertEquals(List.of(Obstacle.HELD_BY_SERVICE), broker.admin().describeReplica().obstacles());
         assertEquals(0, broker.admin().queueOffsets("other", 0).minOffset());
         assertEquals(1, errors.stream().filter(
             (error) -> error.matches("PG-2131.* " + position + " is damaged.*delete counter%progress.*")).count());
 
         broker.admin().deleteTopic(NAMES.progress());
         await(() -> broker.admin().queueOffsets("other", 0).minOffset() > 0);
+        await(() -> !broker.broker().monitor().isHeldByService());
     }
 
     @Test
@@ -913,6 +987,20 @@ class ServiceTest extends ClientFixture
         apply(input);
         brokerClock.stepEpochMs(-stepMs);
         passMs(100, this::poll);
+    }
+
+    private void damage(final long position)
+    {
+        broker.disk.files().stream().filter((file) -> file.endsWith(DirectoryLayout.WINDOW_FILE) ||
+            file.endsWith(DirectoryLayout.COMMIT_LOG + "/00000000000000000000"))
+            .forEach((file) -> broker.disk.flipBit(file, position + RecordLayout.TOPIC_ID_OFFSET, 4));
+    }
+
+    private void skip()
+    {
+        final long count = manifestCount();
+        broker.store(NAMES.progress(), message(ServiceNames.MANIFEST_QUEUE, ServiceNames.SKIP_REQUEST));
+        await(() -> manifestCount() > count + 1);
     }
 
     private void damageNextSend()

@@ -71,7 +71,10 @@ export async function overview({seconds = 300}, status) {
         table(only(GROUP_COLUMNS, 'name', 'state', 'lag'), latest.rows, 'There is no consumer group.'))),
     failing.rows[0]?.deadLetters > 0 && card('Most dead letters', null, table(
       only(GROUP_COLUMNS, 'name', 'waitingRetries', 'deadLetters'), failing.rows.filter((row) => row.deadLetters > 0))),
-    services.length > 0 && card('Services', null, table([brokerColumn(services), ...SERVICE_COLUMNS], services)),
+    services.length > 0 && card('Services', services.some(({instances}) => instances === 0) && h('small',
+      ['If a service has stopped at a missed input: ',
+        h('code', 'perigee groups skip NAME%instances --topic NAME%progress')]),
+    table([brokerColumn(services), ...SERVICE_COLUMNS], services)),
     open.length > 0 && card('Oldest open transactions', h('small',
       ['A producer of the group decides them, or ', h('code', 'perigee transactions commit|rollback --group GROUP')]),
     table([

@@ -389,7 +389,7 @@ public final class DefaultServiceInstance implements ServiceInstance
         };
         if (!mayHelp || null != interrupted && replica.hasEndedLike(interrupted))
         {
-            throw replica.interruption();
+            throw replica.hasMissedInput() ? reportMissedInput() : replica.interruption();
         }
 
         final boolean hasExpiredAtStart = null == sender && ErrorCode.BOOKMARK_EXPIRED == replica.interruption().code();
@@ -412,6 +412,16 @@ public final class DefaultServiceInstance implements ServiceInstance
         ticks = null;
         snapshots = null;
         presence = null;
+    }
+
+    private PerigeeException reportMissedInput()
+    {
+        final PerigeeException cause = replica.interruption();
+        final String fix = "stops at a gap (" + cause.getMessage().replace(cause.code().sentence() + ": ", "") +
+            "). To give the missed inputs up, run '" + setup.names().skipCommand() + "' and start it again";
+        guard.reporter().log(cause.code(), "it " + fix);
+
+        return setup.failure(cause.code(), fix, cause);
     }
 
     private ServicePublisher publisherAt(final String broker)

@@ -40,6 +40,7 @@ public record Replay(long inputs, long outputs, Difference difference)
     public static Replay run(final ServiceSetup setup, final Duration timeout)
     {
         long offset = 0;
+        PerigeeException gap = null;
         while (true)
         {
             try (Startup startup = Startup.oldest(setup, offset); Replica replica = load(setup, startup, timeout))
@@ -50,6 +51,12 @@ public record Replay(long inputs, long outputs, Difference difference)
                     return result;
                 }
                 offset = startup.manifestOffset() + 1;
+                gap = replica.interruption();
+            }
+            catch (final PerigeeException ex)
+            {
+                final boolean isDamaged = null != gap && ErrorCode.LOG_DAMAGED == gap.code();
+                throw isDamaged && ErrorCode.SNAPSHOT_MISSING == ex.code() ? gap : ex;
             }
         }
     }
@@ -66,7 +73,7 @@ public record Replay(long inputs, long outputs, Difference difference)
         return startup.replica();
     }
 
-    /** Returns null if retention has removed inputs after the snapshot. */
+    /** Returns null if an input after the snapshot is removed or damaged. */
     private static Replay compare(final ServiceSetup setup, final Replica replica, final Duration timeout)
     {
         final OutputBuffer buffer = replica.state().outputs();
@@ -85,7 +92,7 @@ public record Replay(long inputs, long outputs, Difference difference)
 
         final PerigeeException failure =
             null == replica.interruption() ? replica.state().failure() : replica.interruption();
-        if (null != failure && ErrorCode.BOOKMARK_EXPIRED != failure.code())
+        if (null != failure && !replica.hasMissedInput())
         {
             throw failure;
         }

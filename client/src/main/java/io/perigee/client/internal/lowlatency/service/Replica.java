@@ -43,6 +43,10 @@ final class Replica implements AutoCloseable
     private SnapshotTail tail;
     /** Outputs before the end of the last step that was read from the tail. */
     private long storedCount;
+    /** Queue offset of the last progress message of the tail. */
+    private long tailStepOffset = -1;
+    /** The outputs of the inputs up to here count as stored, because an input before them is skipped. */
+    private long waivedPosition = -1;
     private Manifest newest;
     private long newestNs;
     private long manifestEnd;
@@ -157,6 +161,13 @@ final class Replica implements AutoCloseable
     PerigeeException interruption()
     {
         return interruption;
+    }
+
+    /** Whether the {@link #interruption()} is a message that is removed or damaged. */
+    boolean hasMissedInput()
+    {
+        return null != interruption &&
+            (ErrorCode.BOOKMARK_EXPIRED == interruption.code() || ErrorCode.LOG_DAMAGED == interruption.code());
     }
 
     /** Null unless that is the {@link #interruption()}. */
@@ -327,10 +338,13 @@ final class Replica implements AutoCloseable
         else if (null == topic && ProgressLayout.FORMAT == record.userFlag() &&
             progress.read(record.buffer(), record.bodyOffset(), record.bodyLength()))
         {
-            storedCount = progress.firstNumber() + progress.count();
-            confirmedPosition = Math.max(confirmedPosition, progress.throughPosition());
+            onTailStep(record.queueOffset());
         }
 
+        while (outputs.position(outputs.head()) <= waivedPosition)
+        {
+            outputs.removeFirst();
+        }
         while (outputs.removedCount() < storedCount && !outputs.isEmpty() && null == interruption)
         {
             if (outputs.removedCount() == storedCount - 1 && progress.count() > 0 &&
@@ -344,6 +358,16 @@ final class Replica implements AutoCloseable
         {
             divergeInTail();
         }
+    }
+
+    /** A progress message that is repeated marks the place of an input that the service had applied, and now lacks. */
+    private void onTailStep(final long queueOffset)
+    {
+        final boolean isGap = queueOffset == tailStepOffset;
+        tailStepOffset = queueOffset;
+        storedCount = isGap ? 0 : progress.firstNumber() + progress.count();
+        waivedPosition = isGap ? progress.lastPosition() : waivedPosition;
+        confirmedPosition = Math.max(confirmedPosition, progress.throughPosition());
     }
 
     private void divergeInTail()
