@@ -1,8 +1,10 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ServiceNames;
 import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.ExpiredMessages;
 import io.perigee.server.command.admin.GapSkip;
@@ -10,6 +12,7 @@ import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.QueueStart;
+import io.perigee.server.command.admin.ServiceSkip;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
@@ -174,6 +177,16 @@ final class GroupsCommand implements Callable<Integer>
         @Option(names = "--force", description = "Also skip where the group has not committed the earlier messages.")
         final boolean isForced)
     {
+        final ServiceNames service = ServiceNames.ofGroup(group);
+        if (null != service)
+        {
+            try (PerigeeClient client = options.connect())
+            {
+                return options.request(terminal, service.progress(),
+                    (brokers) -> new ServiceSkip(client, service).apply(brokers, options.isJson()));
+            }
+        }
+
         return options.request(
             terminal, topic, (brokers) -> new GapSkip(group, topic, isForced).apply(brokers, options.isJson()));
     }

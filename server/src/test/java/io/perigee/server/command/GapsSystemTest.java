@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** No command succeeds after it has left a message out. */
@@ -129,6 +131,21 @@ class GapsSystemTest
             assertTrue(Commands.runAt(added.nameServer(), "groups", "describe", "risk").out()
                 .contains("b1: group 'risk' has no offsets in 'orders' here, so its lag does not count 1 "));
         }
+    }
+
+    @Test
+    void shouldContinueAServicePastADamagedInput() throws Exception
+    {
+        assertEquals(List.of(0L, 1L, 2L, 3L), OffsetService.runUntil(server.nameServer(), 4));
+        damage("second");
+        launch();
+
+        final String command = "groups skip offsets%instances --topic offsets%progress";
+        final String error =
+            assertThrows(PerigeeException.class, () -> OffsetService.runUntil(server.nameServer(), 4)).getMessage();
+        assertTrue(error.contains("'perigee " + command + "'"), error);
+        assertTrue(run(command).expect(ExitCode.OK).out().contains("start it now"));
+        assertEquals(List.of(0L, 2L, 3L), OffsetService.runUntil(server.nameServer(), 3));
     }
 
     @Test
