@@ -6,6 +6,7 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.process.Await;
+import io.perigee.protocol.Permission;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +50,7 @@ class AwayBrokerTest extends AwayBrokerFixture
         try (Admin admin = fixture.client().admin(SECOND))
         {
             admin.drainBroker();
+            Await.until(() -> admin.brokers(topic).stream().anyMatch((it) -> !Permission.isWritable(it.permission())));
         }
 
         assertKeysStayAndOtherSendsMove("cluster resume");
