@@ -83,9 +83,9 @@ public final class ClientContext extends Settings<ClientContext>
     public static final Setting<Long> CLOSE_TIMEOUT = duration(
         "perigee.client.close.timeout", "2s", "0", "1h",
         "How long a close waits for the next answer to its sends, or for a subscriber's last commit.");
-    public static final Setting<LastValueBroker> LAST_VALUE_BROKER = choice(
-        "perigee.client.last.value.broker", LastValueBroker.KEY,
-        "Broker of a last value whose sender names the queue: key (any other is refused), or named.");
+    public static final Setting<KeyBroker> KEY_BROKER = choice(
+        "perigee.client.key.broker", KeyBroker.KEY,
+        "Broker of a last value or of queueByKey(): key (any other is refused), or named (that of the sender).");
     public static final Setting<Long> SERVICE_GRACE = duration(
         "perigee.client.service.grace", "20ms", "1ms", "1h",
         "Silence of a service's active instance after which a standby with waiting inputs takes over.");

@@ -107,10 +107,10 @@ public final class OutgoingMessage
     }
 
     /**
-     * Choose the message's queue at the publisher's broker by {@linkplain KeyQueues hashing its key}. This applies
+     * Choose the message's queue by {@linkplain KeyQueues hashing its key}, as a classic selector does. This applies
      * until {@link #clear()} or {@link #queueId(int)} is called, and each offer hashes the key that the message has at
-     * that time. In a topic that keeps the last message of each key, the key is mapped to the queues of all brokers
-     * together, so the offer returns {@link Publisher#KEY_AT_OTHER_BROKER} if the key's queue is at another broker.
+     * that time. The key is mapped to the queues of all brokers of the topic together, so the offer returns
+     * {@link Publisher#KEY_AT_OTHER_BROKER} if the key's queue is at another broker. See {@link KeyBroker}.
      *
      * @return this.
      */

@@ -52,9 +52,9 @@ public interface Publisher extends AutoCloseable
      */
     long REWIND_NEEDED = -17;
     /**
-     * The result of an offer whose message key maps to a queue at another broker. This happens only in topics that keep
-     * the last message of each key, also if the message names a queue: see {@link LastValueBroker}. Send the message
-     * with a publisher for that other broker.
+     * The result of an offer whose message key maps to a queue at another broker. This happens with
+     * {@link OutgoingMessage#queueByKey()}, and in topics that keep the last message of each key also if the message
+     * names a queue: see {@link KeyBroker}. Send the message with a publisher for that other broker.
      */
     long KEY_AT_OTHER_BROKER = -18;
 

@@ -25,7 +25,7 @@ class BothApisSettingsTest extends ConsumerFixture
         ClientContext.NAMESERVERS, "simulation.invalid:9876", ClientContext.CLIENT_ID, "own",
         ClientContext.LINKS, "own", ClientContext.ADMIN_TOKEN, "secret", ClientContext.ROUTE_INTERVAL, "2s",
         ClientContext.ORDERLY_LEASE, "1s", ClientContext.MAX_IN_FLIGHT, "100", ClientContext.GAPS, "skip",
-        ClientContext.LAST_VALUE_BROKER, "named");
+        ClientContext.KEY_BROKER, "named");
 
     private final Properties before = (Properties)System.getProperties().clone();
 

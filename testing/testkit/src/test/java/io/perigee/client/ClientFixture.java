@@ -78,7 +78,7 @@ public abstract class ClientFixture implements ClientTransport, IdleStrategy
     protected final ClientContext context = newContext("a", host).transport(this);
     /** A second client, whose frames are neither recorded nor edited. */
     final PerigeeClient other = PerigeeClient.connect(newContext("b", network.host("10.0.1.2", CLIENT + 1, () -> {}))
-        .set(ClientContext.LAST_VALUE_BROKER, LastValueBroker.NAMED));
+        .set(ClientContext.KEY_BROKER, KeyBroker.NAMED));
     protected final Server broker = new Server(0);
 
     record Edit(int templateId, Consumer<UnsafeBuffer> change)

@@ -41,7 +41,7 @@ public final class KeyRoute
         return allQueues.get(KeyQueues.indexOf(key, allQueues.size()));
     }
 
-    /** The queue of a key in a topic that has one broker, or in a topic without last values at a given broker. */
+    /** The queue of a key in a topic that has one broker, or whose senders choose the broker. */
     public static int withinBroker(final DirectBuffer key, final int offset, final int length, final int queueCount)
     {
         return KeyQueues.indexOf(key, offset, length, Math.max(1, queueCount));

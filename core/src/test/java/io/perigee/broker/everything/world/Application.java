@@ -3,7 +3,7 @@ package io.perigee.broker.everything.world;
 import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
 import io.perigee.client.GapPolicy;
-import io.perigee.client.LastValueBroker;
+import io.perigee.client.KeyBroker;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
@@ -342,7 +342,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
             .set(ClientContext.RECONNECT_MIN, MILLISECONDS.toNanos(20))
             .set(ClientContext.RECONNECT_MAX, MILLISECONDS.toNanos(200))
             .set(ClientContext.COMMIT_INTERVAL, MILLISECONDS.toNanos(100))
-            .set(ClientContext.LAST_VALUE_BROKER, LastValueBroker.NAMED)
+            .set(ClientContext.KEY_BROKER, KeyBroker.NAMED)
             .set(ClientContext.CLOSE_TIMEOUT, MILLISECONDS.toNanos(200));
     }
 

@@ -1,7 +1,7 @@
 package io.perigee.testkit.usage;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.LastValueBroker;
+import io.perigee.client.KeyBroker;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Outputs;
@@ -16,6 +16,7 @@ import io.perigee.client.Step;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.producer.selector.SelectMessageQueueByHash;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.record.RecordView;
@@ -37,7 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A sender at one broker puts a key of last values into the queue that a producer chooses, or refuses it. */
+/** A sender at one broker puts a key into the queue that a producer chooses, or refuses it. */
 class KeysAtSeveralBrokersTest
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -85,7 +86,7 @@ class KeysAtSeveralBrokersTest
         try (Shop shop = new Shop(cluster.nameServer());
             PerigeeClient client = PerigeeClient.connect(new ClientContext());
             PerigeeClient sharding = PerigeeClient.connect(new ClientContext()
-                .set(ClientContext.LAST_VALUE_BROKER, LastValueBroker.NAMED)))
+                .set(ClientContext.KEY_BROKER, KeyBroker.NAMED)))
         {
             // The key "a" has queue 1 of b0. The first send of a producer is checked too.
             final MessageQueue foreign = new MessageQueue(PRICES, "b1", 0);
@@ -166,6 +167,62 @@ class KeysAtSeveralBrokersTest
             assertEquals(ErrorCode.BROKER_AWAY,
                 assertThrows(PerigeeException.class, () -> client.lastValue(PRICES, "b", TIMEOUT)).code());
         }
+    }
+
+    @PerigeeSimulation(topics = "orders:2", brokers = 2, replicas = 3)
+    void shouldAgreeWithTheSelectorInAPlainTopic(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            PerigeeClient sharding =
+                PerigeeClient.connect(new ClientContext().set(ClientContext.KEY_BROKER, KeyBroker.NAMED)))
+        {
+            cluster.advance(Duration.ofSeconds(5));
+            final Publisher publisher = client.addPublisher(Shop.TOPIC, "b1", 0);
+            publisher.awaitConnected(TIMEOUT);
+            for (final String key : List.of("a", "b", "c", "d"))
+            {
+                final MessageQueue home =
+                    shop.producer.send(Shop.order(key), new SelectMessageQueueByHash(), key).getMessageQueue();
+                final boolean isForeign = !"b1".equals(home.getBrokerName());
+                final long expected = isForeign ? Publisher.KEY_AT_OTHER_BROKER : 0;
+                final MessageBatch batch = new MessageBatch(256);
+                batch.add(byKey(key));
+
+                assertEquals(expected, Math.min(0, publisher.offer(byKey(key))));
+                assertEquals(expected, Math.min(0, publisher.offerBatch(home.getQueueId(), batch)));
+                assertEquals(expected, Math.min(0, publisher.offer(new Step().send(publisher.topic(), byKey(key)))));
+                assertTrue(publisher.awaitAnswers(TIMEOUT));
+                assertEquals(isForeign ? 1 : 4, shop.producer.maxOffset(home));
+            }
+
+            final Publisher named = sharding.addPublisher(Shop.TOPIC, "b1", 0);
+            named.awaitConnected(TIMEOUT);
+            assertTrue(named.offer(byKey("a")) > 0 && named.awaitAnswers(TIMEOUT));
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:2", replicas = 1)
+    void shouldPlaceKeysAtOneBrokerWithoutANameServer(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            cluster.advance(Duration.ofSeconds(5));
+            final Publisher publisher = client.addPublisher(Shop.TOPIC, 0);
+            publisher.awaitConnected(TIMEOUT);
+            cluster.kill(cluster.nameServerNode());
+            cluster.poll(client, publisher::poll);
+            cluster.advance(Duration.ofMinutes(1));
+
+            cluster.await(TIMEOUT, () -> publisher.poll() >= 0 && publisher.offer(byKey("a")) > 0);
+            assertTrue(publisher.awaitAnswers(TIMEOUT));
+        }
+    }
+
+    private static OutgoingMessage byKey(final String key)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
+        return new OutgoingMessage().keys(bytes, 0, 1).body(bytes, 0, 1).queueByKey();
     }
 
     private static void assertStops(final SimulatedCluster cluster, final Runnable poll)

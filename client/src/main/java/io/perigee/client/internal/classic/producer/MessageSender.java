@@ -1,7 +1,7 @@
 package io.perigee.client.internal.classic.producer;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.LastValueBroker;
+import io.perigee.client.KeyBroker;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Validators;
@@ -111,7 +111,7 @@ public final class MessageSender implements AutoCloseable
             new TaskThreads(settings.getClientCallbackExecutorThreads(), (number) -> CALLBACK_THREAD, clock)
                 .forCallbacks();
         this.callbackExecutor = callbackThreads;
-        this.takesAnyBroker = LastValueBroker.NAMED == instance.client().context().get(ClientContext.LAST_VALUE_BROKER);
+        this.takesAnyBroker = KeyBroker.NAMED == instance.client().context().get(ClientContext.KEY_BROKER);
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
         {

@@ -2,7 +2,7 @@ package io.perigee.client.internal.lowlatency.admin;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.LastValueBroker;
+import io.perigee.client.KeyBroker;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.internal.shared.KeyRoute;
@@ -41,7 +41,7 @@ public final class LastValueLookup
         final Function<String, StoredMessage> valueAt)
     {
         final KeyRoute keys = new KeyRoute(topic, route.stream().sorted(comparing(BrokerInfo::name)).toList());
-        if (keys.isEmpty() || LastValueBroker.NAMED == context.get(ClientContext.LAST_VALUE_BROKER))
+        if (keys.isEmpty() || KeyBroker.NAMED == context.get(ClientContext.KEY_BROKER))
         {
             return newest(route.stream().map(BrokerInfo::name).map(valueAt));
         }

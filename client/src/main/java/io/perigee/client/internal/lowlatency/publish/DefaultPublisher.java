@@ -106,7 +106,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     /** Keep each last value at the broker of its key. */
     public DefaultPublisher checkingLastValues()
     {
-        stepResolver.checkKeys(context);
+        stepResolver.checkKeys();
         return this;
     }
 

@@ -31,7 +31,7 @@ public final class StepChannel
         topics = new TopicLookups(context, connection);
         sends = new SendProxy(context, connection.session(), null);
         resolver = new StepResolver(connection.session(), topics, sends, 0);
-        resolver.checkKeys(context);
+        resolver.checkKeys();
     }
 
     /** @param isOptional whether only the inputs with outputs for the topic wait if it is refused. */

@@ -1,7 +1,5 @@
 package io.perigee.client.internal.lowlatency.publish;
 
-import io.perigee.client.ClientContext;
-import io.perigee.client.LastValueBroker;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Step;
@@ -50,9 +48,9 @@ final class StepResolver implements Step.Resolver
     }
 
     /** Refuse last values whose key belongs to another broker, whichever queue they name, unless a setting says no. */
-    void checkKeys(final ClientContext context)
+    void checkKeys()
     {
-        checksKeys = LastValueBroker.KEY == context.get(ClientContext.LAST_VALUE_BROKER);
+        checksKeys = !topics.takesNamedBroker();
     }
 
     void keyBrokerCheck(final IntSupplier check)

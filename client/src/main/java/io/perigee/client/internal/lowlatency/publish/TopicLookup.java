@@ -129,29 +129,35 @@ final class TopicLookup implements PublishedTopic
     @Override
     public int queueOfKey(final DirectBuffer key, final int offset, final int length)
     {
-        if (!isResolved() || !keepsLastValues || !isWritable || null != route && !hasOtherBrokers)
+        final boolean needsRoute = isResolved() && (keepsLastValues || !owner.takesNamedBroker());
+        if (needsRoute && null == route && !followRoute())
+        {
+            return (int)Publisher.BACK_PRESSURED;
+        }
+        if (!needsRoute || !hasOtherBrokers)
         {
             return KeyRoute.withinBroker(key, offset, length, queueCount);
-        }
-        if (null == route)
-        {
-            followRoute();
-            return (int)Publisher.BACK_PRESSURED;
         }
         lastKeyQueue = route.queueOf(key, offset, length);
         return isOwnBroker(lastKeyQueue.broker()) ?
             lastKeyQueue.queueId() : (int)Publisher.KEY_AT_OTHER_BROKER;
     }
 
-    /** Follow the route of a topic with last values. Returns whether its keys wait for an answer that is due soon. */
-    boolean followRoute()
+    /** Whether its last values wait for a route that is due soon. Other topics need one only for their first key. */
+    boolean awaitsRoute()
     {
-        if (keepsLastValues && !followsRoute)
+        return keepsLastValues && !followRoute() && ErrorCode.NAMESERVER_UNREACHABLE != routeFault;
+    }
+
+    /** Returns whether the route is known. */
+    private boolean followRoute()
+    {
+        if (!followsRoute)
         {
             followsRoute = true;
             owner.followRoute(this);
         }
-        return keepsLastValues && null == route && ErrorCode.NAMESERVER_UNREACHABLE != routeFault;
+        return null != route;
     }
 
     /** Why keys cannot be placed; OK if they can, or no query has failed. */

@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.publish;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.KeyBroker;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
@@ -38,7 +39,8 @@ final class TopicLookups
     private final Connection connection;
     private final RequestProxy requests;
     private final long intervalNs;
-    /** Null until the keys of a topic with last values need its route. */
+    private final boolean takesNamedBroker;
+    /** Null until the keys of a topic need its route. */
     private TopicRoutes routes;
     private long nextLookupNs;
     /** Number of topics that are still to be looked up again, from the cursor on. */
@@ -53,6 +55,7 @@ final class TopicLookups
         this.requests = connection.calls().requests();
         this.requested = connection.calls().bind(this::onAnswer);
         this.intervalNs = context.get(ClientContext.ROUTE_INTERVAL);
+        this.takesNamedBroker = KeyBroker.NAMED == context.get(ClientContext.KEY_BROKER);
         this.nextLookupNs = context.nanoClock().nanoTime() + intervalNs;
         connection.calls().onNotice(this::onNotice);
     }
@@ -107,6 +110,22 @@ final class TopicLookups
     {
         routes = null == routes ? new RouteQueries(context, this::onRoute) : routes;
         routes.add(topic.name());
+        takeRouteOfConnection(topic, intervalNs);
+    }
+
+    /** Whether the senders choose the broker of a key. */
+    boolean takesNamedBroker()
+    {
+        return takesNamedBroker;
+    }
+
+    private void takeRouteOfConnection(final TopicLookup topic, final long maxAgeNs)
+    {
+        final List<BrokerInfo> brokers = connection.route(topic.name(), maxAgeNs);
+        if (!brokers.isEmpty())
+        {
+            topic.onRoute(brokers, ErrorCode.OK);
+        }
     }
 
     /** Why the keys of a topic wait for its route; OK if none do. */
@@ -128,7 +147,7 @@ final class TopicLookups
         for (int i = topics.size() - 1; i >= 0; i--)
         {
             final TopicLookup topic = topics.get(i);
-            if (topic.isResolved() ? topic.followRoute() : ErrorCode.OK == topic.fault())
+            if (topic.isResolved() ? topic.awaitsRoute() : ErrorCode.OK == topic.fault())
             {
                 return true;
             }
@@ -201,6 +220,10 @@ final class TopicLookups
         if (ErrorCode.OK == code && ErrorCode.OK != topic.routeFault())
         {
             routes.refresh(name);
+        }
+        else if (ErrorCode.NAMESERVER_UNREACHABLE == topic.routeFault())
+        {
+            takeRouteOfConnection(topic, Long.MAX_VALUE);
         }
     }
 

@@ -35,6 +35,9 @@ final class BrokerChoice
     private String firstName = "";
     /** Those with the name of the chosen one, as of the last route. */
     private List<BrokerInfo> replicas = List.of();
+    /** The last complete route of the topic, sorted by name. */
+    private List<BrokerInfo> route = List.of();
+    private long routeNs;
     /** The replica that is never chosen; 0 for none. With one, the leader is left out too. */
     private int avoidedId;
     private int failedConnects;
@@ -55,7 +58,9 @@ final class BrokerChoice
         this.brokerName = brokerName;
         this.minBrokerId = minBrokerId;
         this.maxBrokerId = maxBrokerId;
-        this.query = Sessions.newQuery(context, MASTER == maxBrokerId ? RouteScope.MASTERS : RouteScope.REPLICAS);
+        // A broker of which only slaves run still has its place among the brokers of a topic.
+        this.query = Sessions.newQuery(
+            context, MASTER == maxBrokerId && topic.isEmpty() ? RouteScope.MASTERS : RouteScope.REPLICAS);
     }
 
     void begin(final long nowNs)
@@ -151,6 +156,11 @@ final class BrokerChoice
         return !firstName.isEmpty() && !firstName.equals(broker.name());
     }
 
+    List<BrokerInfo> route(final String name, final long maxAgeNs)
+    {
+        return topic.equals(name) && context.nanoClock().nanoTime() - routeNs <= maxAgeNs ? route : List.of();
+    }
+
     /** Choose only the topic's first broker from now on. */
     void keepToFirst()
     {
@@ -197,6 +207,12 @@ final class BrokerChoice
         final ErrorCode result = query.result();
         if (ErrorCode.OK == result)
         {
+            if (!isQueryForAll && !query.isPartial())
+            {
+                route = BrokerInfo.onePerName(query.brokers()).stream()
+                    .sorted(Comparator.comparing(BrokerInfo::name)).toList();
+                routeNs = nowNs;
+            }
             if (brokerName.isEmpty() && !isQueryForAll)
             {
                 firstName = query.brokers().stream().map(BrokerInfo::name).min(String::compareTo).orElse("");

@@ -11,6 +11,8 @@ import io.perigee.protocol.access.Right;
 import io.perigee.transport.Lane;
 import io.perigee.transport.session.BrokerSession;
 
+import java.util.List;
+
 import static io.perigee.client.ClientContext.RECONNECT_MAX;
 import static io.perigee.client.ClientContext.RECONNECT_MIN;
 
@@ -127,6 +129,12 @@ public final class Connection
     public boolean isAtSubstitute()
     {
         return session.isOpen() && choice.isSubstitute(broker);
+    }
+
+    /** The brokers of its own topic by name, as of the last connect; empty for another topic, or if that is older. */
+    public List<BrokerInfo> route(final String topic, final long maxAgeNs)
+    {
+        return choice.route(topic, maxAgeNs);
     }
 
     /** Leave a substitute, and wait for the first broker of the topic. */
