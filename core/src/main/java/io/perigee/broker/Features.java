@@ -96,7 +96,7 @@ final class Features
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(new PolicyWithdrawal(ctx, log, writer),
             groups, topics, retries, drain, searches, timers, transactions, snapshotCopies, connections,
-            new PlacementCoordinator(writer, tables.placements));
+            new PlacementCoordinator(ctx, writer, tables.placements, topics, log.logId()));
     }
 
     SendKind.All sendKinds()

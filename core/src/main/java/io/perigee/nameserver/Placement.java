@@ -99,6 +99,12 @@ public record Placement(
         return new Placement(brokerName, "", nextGeneration(), logId, 0, 0, cluster);
     }
 
+    /** The membership that follows this removal. */
+    public Placement readmission()
+    {
+        return new Placement(brokerName, "", revision + 1, logId, 1, 1, cluster);
+    }
+
     /** The first revision of its generation. */
     long generation()
     {

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 /**
  * A NameServer's copy of the placements, which it keeps in line with the topics that masters register. A placement
  * outlasts its broker's registration, so that routes can name the brokers that are away. It ends when the same log no
- * longer has the topic, or when an operator removes the broker. A cluster with one broker needs no placements.
+ * longer has the topic, or when an operator removes the broker. A removed broker is in no topic's route until it sends
+ * a later membership itself. A cluster with one broker needs no placements.
  */
 final class PlacementTracker
 {
@@ -65,6 +66,7 @@ final class PlacementTracker
         if (placements.count() > 0 || masters.values().stream().filter(BrokerEntry::hasAnswered).count() > 1)
         {
             masters.values().stream().filter(BrokerEntry::isAuthoritative)
+                .filter((master) -> !placements.isRemoved(master.brokerName()))
                 .filter((master) -> entry == master || null == placements.get(master.brokerName(), ""))
                 .forEach((master) -> revise(master, masters));
         }
@@ -79,7 +81,7 @@ final class PlacementTracker
     List<Placement> away(final String topicName, final Map<String, BrokerEntry> masters)
     {
         final Set<String> present = table.entries().stream()
-            .filter((entry) -> topicName.isEmpty() || null != entry.topic(topicName))
+            .filter((entry) -> isInRoute(entry, topicName))
             .map(BrokerEntry::brokerName).collect(Collectors.toSet());
         final List<Placement> away = new ArrayList<>();
         for (final String brokerName : placements.brokerNames())
@@ -92,6 +94,12 @@ final class PlacementTracker
             }
         }
         return away;
+    }
+
+    /** Whether a registered broker belongs in the route of a topic, or with an empty name in that of the cluster. */
+    boolean isInRoute(final BrokerEntry entry, final String topicName)
+    {
+        return topicName.isEmpty() || null != entry.topic(topicName) && !placements.isRemoved(entry.brokerName());
     }
 
     /** Empty, which stands for the default, until the broker's membership has arrived. */

@@ -88,6 +88,13 @@ public final class Placements
         return null == held ? null : held.placement;
     }
 
+    /** Whether the membership of a broker has ended. */
+    public boolean isRemoved(final String brokerName)
+    {
+        final Placement membership = get(brokerName, "");
+        return null != membership && membership.hasEnded();
+    }
+
     /** With those that have ended. */
     public int count()
     {
@@ -101,7 +108,7 @@ public final class Placements
     }
 
     /** Rises with each change; 0 before the first. */
-    long version()
+    public long version()
     {
         return version;
     }

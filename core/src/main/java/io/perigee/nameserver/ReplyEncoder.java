@@ -91,7 +91,7 @@ final class ReplyEncoder
             RouteScope.NAMED_MASTER != scope || name.equals(entry.brokerName()) :
             RouteScope.REPLICAS == scope && 0 != entry.brokerId();
         final List<Placement> away = RouteScope.NAMED_MASTER == scope ? List.of() : placements.away(topicName, masters);
-        final ErrorCode status = select(topicName, isInScope, firstBroker, table, away);
+        final ErrorCode status = select(topicName, isInScope, firstBroker, table, placements, away);
         routeReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .status(status.status())
@@ -214,13 +214,14 @@ final class ReplyEncoder
         final Predicate<BrokerEntry> isInScope,
         final int firstBroker,
         final BrokerTable table,
+        final PlacementTracker placements,
         final List<Placement> away)
     {
         pageLength = ROUTE_HEADER_LENGTH;
         brokerCount = 0;
         for (final BrokerEntry entry : table.brokers())
         {
-            if (isInScope.test(entry) && (topicName.isEmpty() || null != entry.topic(topicName)) &&
+            if (isInScope.test(entry) && placements.isInRoute(entry, topicName) &&
                 count(firstBroker, entry.brokerName(), entry.address().host(), entry.address().driverDirectory()))
             {
                 named.add(entry);
@@ -240,7 +241,7 @@ final class ReplyEncoder
         }
 
         final boolean isMasterMissing = topicName.isEmpty() || 0 == table.brokerCount() ||
-            table.brokers().stream().anyMatch((slave) -> null != slave.topic(topicName));
+            table.brokers().stream().anyMatch((slave) -> placements.isInRoute(slave, topicName));
         return isMasterMissing ? ErrorCode.NO_BROKER : ErrorCode.TOPIC_NOT_FOUND;
     }
 

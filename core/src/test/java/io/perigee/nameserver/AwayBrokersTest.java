@@ -148,6 +148,11 @@ class AwayBrokersTest extends NameServerFixture
         assertEquals("b1:1 b3:1", route("orders"));
 
         start("b2", logs.get("b2"));
+        assertEquals("b1:1 b3:1", route("orders"));
+
+        final Placements returned = logs.get("b2").placements().committed();
+        returned.merge(returned.get("b2", "").readmission());
+        pass(2000);
         stop("b2");
         assertEquals("b1:1 b3:1 b2:1 away", route("orders"));
     }

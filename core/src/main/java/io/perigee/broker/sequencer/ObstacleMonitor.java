@@ -74,6 +74,7 @@ public final class ObstacleMonitor
             Obstacle.MAJORITY_FULL.bit(writer.isMajorityFull()) |
             Obstacle.STALLED.bit(stalledNs >= STALL_NS) |
             Obstacle.DRAINED.bit(!Permission.isWritable(topics.permission())) |
+            Obstacle.REMOVED.bit(isServing && replica.isRemoved && !Permission.isWritable(topics.permission())) |
             Obstacle.LACKS_SLAVES.bit(replica.lacksSlaves) |
             Obstacle.NO_USERS.bit(null != access && access.policy().isWithdrawn()) |
             Obstacle.SESSIONS_FULL.bit(sessions.get() >= maxSessions);

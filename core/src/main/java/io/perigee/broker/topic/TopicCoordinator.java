@@ -10,6 +10,7 @@ import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.Limit;
+import io.perigee.protocol.Permission;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -126,6 +127,24 @@ public final class TopicCoordinator implements Feature
         }
 
         return topics.created().get(name).id();
+    }
+
+    /** As of the commit position. */
+    public boolean isDrained()
+    {
+        return !Permission.isWritable(topics.permission());
+    }
+
+    /** Drain the broker, as an operator does. Returns true once that is committed. */
+    public boolean tryDrain()
+    {
+        if (!uncommitted.isChanging() && !isDrained())
+        {
+            final int length = TopicRecords.putBrokerAlter(scratch, 0, Permission.READ);
+            uncommitted.onChange(Math.max(0, writer.appendMetadata(RecordType.BROKER_ALTER, 0, scratch, length)));
+        }
+
+        return !uncommitted.isChanging() && isDrained();
     }
 
     /** Append the record of a new topic, with the result of the writer. */

@@ -94,12 +94,14 @@ final class ClusterCommand implements Callable<Integer>
         return change(options, name, Admin::drainBroker, DRAINED);
     }
 
-    @Command(name = "resume", description = "Let a drained broker accept messages again.")
+    @Command(name = "resume", description = "Let a drained or removed broker accept messages again.")
     int resume(
         @Mixin final ClientOptions options,
-        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name)
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name,
+        @Option(names = "--force", description = "Also if a removed broker brings last values back.")
+        final boolean isForced)
     {
-        return change(options, name, Admin::resumeBroker, ACTIVE);
+        return change(options, name, isForced ? Admin::forceResumeBroker : Admin::resumeBroker, ACTIVE);
     }
 
     @Command(name = "health", description = "End with code 0 if all replicas answer and are in sync, otherwise with 3.")

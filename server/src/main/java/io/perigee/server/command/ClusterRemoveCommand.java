@@ -81,7 +81,7 @@ final class ClusterRemoveCommand implements Callable<Integer>
             terminal.out().println(client.isJson() ?
                 new JsonText().beginObject().field("removed", name).endObject() :
                 "removed broker " + name + ". The keys of its topics now move to other queues, and its messages are " +
-                "not read. It joins again if it is started with its data.");
+                "not read. If it is started with its data, it waits for 'cluster resume'.");
             return ExitCode.OK;
         }
     }

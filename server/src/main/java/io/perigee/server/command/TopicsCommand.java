@@ -2,11 +2,9 @@ package io.perigee.server.command;
 
 import io.perigee.client.Admin;
 import io.perigee.client.LastValueInfo;
-import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
-import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.KeyMoves;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.TopicCreation;
@@ -81,8 +79,7 @@ final class TopicsCommand implements Callable<Integer>
     {
         return options.requestCluster(terminal, cluster, (brokers) ->
         {
-            final boolean isNew = TopicCreation.create(brokers, name, queues, isForced,
-                () -> null == cluster ? KeyMoves.hasValues(brokers, name) : hasValues(options, name));
+            final boolean isNew = TopicCreation.create(brokers, name, queues, isForced);
             return options.isJson() ?
                 new JsonText().beginObject().field("topic", name).field("queues", queues).endObject().toString() :
                 (isNew ? "created " : "exists already: ") + name + " with " + queues + " queues" +
@@ -202,15 +199,6 @@ final class TopicsCommand implements Callable<Integer>
     {
         return options.request(
             terminal, name, (brokers) -> TopicQueues.text(brokers, name, group, options.isJson()));
-    }
-
-    /** At any broker, also of another cluster. */
-    private static boolean hasValues(final ClientOptions options, final String name)
-    {
-        try (PerigeeClient perigee = options.connect(); BrokerAdmins brokers = BrokerAdmins.find(perigee, name))
-        {
-            return KeyMoves.hasValues(brokers, name);
-        }
     }
 
     private static LastValueInfo lastValues(

@@ -1,7 +1,6 @@
 package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
@@ -9,7 +8,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 import static io.perigee.protocol.Limit.QUEUES_PER_TOPIC;
 
@@ -23,15 +21,10 @@ public final class TopicCreation
     /**
      * Returns false if all brokers had the topic before, with as many queues.
      *
-     * @param isForced  whether to create it also where that moves keys, now or when a missing broker gets it.
-     * @param hasValues whether the topic has last values, which forbid a further broker.
+     * @param isForced whether to create it also where that moves keys, now or when a missing broker gets it.
      */
     public static boolean create(
-        final BrokerAdmins brokers,
-        final String name,
-        final int queues,
-        final boolean isForced,
-        final BooleanSupplier hasValues)
+        final BrokerAdmins brokers, final String name, final int queues, final boolean isForced)
     {
         // Checked first, so that a topic does not get different numbers of queues.
         final Map<String, Integer> known = brokers.request((admin) -> queueCount(admin, name));
@@ -39,25 +32,14 @@ public final class TopicCreation
         if (known.containsValue(0) && !isForced)
         {
             brokers.checkNoneMissing("topic '" + name + "' was not created without --force");
-            if (hasValues.getAsBoolean() && addsBroker(brokers, name))
-            {
-                throw KeyMoves.refusal("topic '" + name + "' was not created at further brokers");
-            }
         }
-        brokers.request((admin) -> create(admin, name, queues));
+        brokers.request((admin) -> create(admin, name, queues, isForced));
         if (known.containsValue(0) && known.containsValue(queues))
         {
             copyLastValueLimits(brokers, name);
         }
         brokers.checkAllAnswered("topic '" + name + "' was created");
         return known.containsValue(0);
-    }
-
-    /** A broker that has lost the topic with its log is still in the route, so no key moves when it gets it again. */
-    private static boolean addsBroker(final BrokerAdmins brokers, final String name)
-    {
-        return brokers.requestNamed((broker, admin) ->
-            admin.brokers(name).stream().map(BrokerInfo::name).noneMatch(broker::equals)).containsValue(true);
     }
 
     /** Otherwise the values that a further broker accepts would be in no snapshot. */
@@ -96,11 +78,11 @@ public final class TopicCreation
         }
     }
 
-    private static TopicInfo create(final Admin admin, final String name, final int queues)
+    private static TopicInfo create(final Admin admin, final String name, final int queues, final boolean isForced)
     {
         try
         {
-            return admin.createTopic(name, queues);
+            return isForced ? admin.forceCreateTopic(name, queues) : admin.createTopic(name, queues);
         }
         catch (final PerigeeException ex)
         {

@@ -9,7 +9,6 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.ClientList;
 import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
-import io.perigee.server.command.admin.KeyMoves;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.QueueStart;
@@ -139,9 +138,7 @@ final class ConsoleApi implements AutoCloseable
         final int queues = (int)query.number("queues", QUEUES_DEFAULT, 1, Integer.MAX_VALUE);
 
         return request(1, "", (brokers) -> new JsonText().beginObject().field("topic", name).field("queues", queues)
-            .field("created",
-            TopicCreation.create(brokers, name, queues, false, () -> KeyMoves.hasValues(brokers, name)))
-            .endObject().toString());
+            .field("created", TopicCreation.create(brokers, name, queues, false)).endObject().toString());
     }
 
     private String send(final Query query)

@@ -1,0 +1,150 @@
+package io.perigee.client.internal.lowlatency.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.Deadline;
+import io.perigee.client.internal.lowlatency.session.Result;
+import io.perigee.client.internal.lowlatency.session.RouteQueries;
+import io.perigee.client.internal.shared.TopicRoutes;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Obstacle;
+import io.perigee.protocol.ReplicaAction;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Refuses to add the broker of an admin to a topic that has last values. The queue of a key depends on all brokers of
+ * its topic, so keys would move, and their old queues would keep outdated values. Only the other brokers can tell.
+ */
+final class KeyMoveCheck implements TopicRoutes.Listener
+{
+    private final ClientContext context;
+    private final BlockingCalls calls;
+    /** Null until a NameServer has answered, or the query has failed. */
+    private List<BrokerInfo> route;
+
+    KeyMoveCheck(final ClientContext context, final BlockingCalls calls)
+    {
+        this.context = context;
+        this.calls = calls;
+    }
+
+    /** Whether a topic keeps last values at a broker, and has had a message there. False if it is missing or hidden. */
+    private static boolean hasValues(final Admin admin, final String topic)
+    {
+        try
+        {
+            return admin.describeLastValues(topic).maxKeys() > 0 &&
+                IntStream.range(0, admin.describeTopic(topic).queueCount())
+                .anyMatch((queueId) -> admin.queueOffsets(topic, queueId).maxOffset() > 0);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.TOPIC_NOT_FOUND != ex.code() && ErrorCode.ACCESS_DENIED != ex.code())
+            {
+                throw ex;
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void onRoute(final String topic, final List<BrokerInfo> brokers, final ErrorCode code)
+    {
+        route = brokers;
+    }
+
+    /** The route of a topic is partial while it is created at one broker after the other. */
+    @Override
+    public void onPartialRoute(final String topic, final List<BrokerInfo> brokers)
+    {
+        route = brokers.isEmpty() ? null : brokers;
+    }
+
+    void checkCreation(final Admin own, final String topic)
+    {
+        if (addsBroker(topic) && !exists(own, topic) && hasValuesElsewhere(topic))
+        {
+            throw refusal(topic);
+        }
+    }
+
+    /** A broker that was removed from the cluster joins its topics when it is resumed. */
+    void checkResumption(final Admin own)
+    {
+        // The resumption itself reports a missing right.
+        final Result<Admin.Replica> replica = calls.await(calls.start(ReplicaCalls.replica(ReplicaAction.QUERY, 0)));
+        if (ErrorCode.OK != replica.status() || !replica.get().obstacles().contains(Obstacle.REMOVED))
+        {
+            return;
+        }
+        for (final String topic : own.listTopics().stream().map(TopicInfo::name).toList())
+        {
+            if (addsBroker(topic) && (hasValues(own, topic) || hasValuesElsewhere(topic)))
+            {
+                throw refusal(topic);
+            }
+        }
+    }
+
+    /** A broker that has lost the topic with its log is still in the route, so no key moves when it gets it again. */
+    private boolean addsBroker(final String topic)
+    {
+        calls.pollUntil(calls.connection.session()::isOpen);
+        route = null;
+        try (TopicRoutes routes = new RouteQueries(context, this))
+        {
+            // NameServers that are down must not stop the administration of a lone broker.
+            final Deadline patience = new Deadline(context, Deadline.nanos(calls.timeout) / 2);
+            routes.add(topic);
+            calls.pollUntil(() ->
+            {
+                routes.poll();
+                return null != route || patience.isOver();
+            });
+        }
+        return null != route && !route.isEmpty() && route.stream().map(BrokerInfo::name).noneMatch(ownName()::equals);
+    }
+
+    private boolean hasValuesElsewhere(final String topic)
+    {
+        return route.stream().anyMatch((broker) ->
+        {
+            try (Admin other = new DefaultAdmin(context, broker.name(), Connection.ANY_REPLICA, null))
+            {
+                return hasValues(other.timeout(calls.timeout), topic);
+            }
+        });
+    }
+
+    private static boolean exists(final Admin own, final String topic)
+    {
+        try
+        {
+            return null != own.describeTopic(topic);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.TOPIC_NOT_FOUND != ex.code() && ErrorCode.ACCESS_DENIED != ex.code())
+            {
+                throw ex;
+            }
+            return false;
+        }
+    }
+
+    private PerigeeException refusal(final String topic)
+    {
+        return new PerigeeException(ErrorCode.KEYS_WOULD_MOVE, "broker " + ownName() + " would join '" + topic + "'");
+    }
+
+    private String ownName()
+    {
+        return calls.connection.broker().name();
+    }
+}
