@@ -1011,7 +1011,7 @@
     <field name="diskFreeBytes" id="14" type="int64" description="That the broker can still use there"/>
     <field name="retentionTimeMs" id="15" type="int64" description="Time for which messages are kept; 0 for no bound"/>
     <field name="retentionLengthBytes" id="16" type="int64" description="Longest log; 0 for no bound"/>
-    <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages; 256: its policy admits no user; 512: retention waits for a service"/>
+    <field name="obstacles" id="17" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages; 256: its policy admits no user; 512: retention waits for a service; 1024: it was removed from the cluster"/>
     <field name="recordVersion" id="18" type="int32" description="Of the records in its log"/>
     <field name="delayedMessages" id="20" type="int64" description="Delayed messages and retries that are not due yet"/>
     <field name="storedSteps" id="21" type="int64" description="Steps that it has appended since its start"/>
@@ -1075,7 +1075,7 @@
     <field name="recovering" id="11" type="int32" description="1 if it counts for no majority"/>
     <field name="level" id="12" type="int32" description="As in SendAck"/>
     <field name="recordVersion" id="13" type="int32" description="That the group uses"/>
-    <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages; 256: its policy admits no user; 512: retention waits for a service"/>
+    <field name="obstacles" id="24" type="int32" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions; 64: readers wait for a repair; 128: its log lacks old messages; 256: its policy admits no user; 512: retention waits for a service; 1024: it was removed from the cluster"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>
       <field name="timestampMs" id="22" type="int64"/>

@@ -187,8 +187,12 @@ public interface Admin extends AutoCloseable
      * Create a topic. It is no error if it exists with the same number of queues.
      *
      * @param queueCount 1 or more.
+     * @throws PerigeeException with KEYS_WOULD_MOVE if only other brokers have the topic, and it has last values.
      */
     TopicInfo createTopic(String topic, int queueCount);
+
+    /** Create a topic like {@link #createTopic}, also if that moves the keys of last values. */
+    TopicInfo forceCreateTopic(String topic, int queueCount);
 
     /**
      * Change a topic. To remove queues without losing messages, lower the number to write, let consumers read the rest,
@@ -287,16 +291,22 @@ public interface Admin extends AutoCloseable
 
     /**
      * Remove another broker, which is {@linkplain BrokerInfo#isAway() away} for good, from the cluster and from all its
-     * topics. The keys of those topics then move to other queues. A broker that runs, or returns, joins again.
+     * topics. The keys of those topics then move to other queues. A broker that runs, or returns, is drained, and
+     * joins its topics again only with {@link #resumeBroker()}.
      *
      * @throws PerigeeException with {@link ErrorCode#NO_BROKER} if this broker has never stored that one.
      */
     void removeBroker(String brokerName);
 
     /**
-     * Let the broker accept messages again.
+     * Let the broker accept messages again. A broker that was removed joins its topics again.
+     *
+     * @throws PerigeeException with KEYS_WOULD_MOVE if it would join a topic that has last values.
      */
     void resumeBroker();
+
+    /** Resume the broker like {@link #resumeBroker()}, also if that brings outdated last values back. */
+    void forceResumeBroker();
 
     /**
      * Whether the broker is drained for maintenance, and so accepts no messages.

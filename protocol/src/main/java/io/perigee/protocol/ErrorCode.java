@@ -282,7 +282,7 @@ public enum ErrorCode
     /** A sender at one broker has a message whose key belongs to a queue at another one. */
     KEY_AT_OTHER_BROKER(2039, "the queue of the key is at another broker",
         "Send it there, or keep the topic at one broker. For a step, give inputs and outputs the same keys and " +
-        "numbers of queues."),
+        "numbers of queues. If all senders choose the broker by their own rule, set perigee.client.key.broker=named."),
     /** An instance of a service has computed another output than the log has. */
     SERVICE_DIVERGED(2060, "this instance differs from the one that has published",
         "Give all instances the same build and inputs, and remove clocks and randomness from the service. " +

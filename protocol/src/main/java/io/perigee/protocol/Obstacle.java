@@ -32,7 +32,10 @@ public enum Obstacle
     /** Sends continue until the disk is full. */
     HELD_BY_SERVICE("held by a service", "retention waits, because the state of a service cannot be copied; the " +
         "broker's log names the service and the cause. Start the service, give damaged inputs up with 'groups skip', " +
-        "or its state with 'topics delete NAME%progress'", ErrorCode.SERVICE_HOLDS_LOG);
+        "or its state with 'topics delete NAME%progress'", ErrorCode.SERVICE_HOLDS_LOG),
+    /** It is drained too. Readers that name the broker continue. */
+    REMOVED("removed", "the broker was removed from the cluster, so no topic's route has it; stop it, or let it " +
+        "join with its old messages by 'cluster resume', which moves keys", ErrorCode.BROKER_DRAINED);
 
     private final String label;
     private final String sentence;

@@ -62,6 +62,8 @@ public final class ReplicaState
     public volatile long leaderTerm;
     /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
     public volatile int obstacles;
+    /** Whether the broker was removed from its cluster, as of its last term as a master or leader. The sequencer. */
+    public volatile boolean isRemoved;
 
     /** Whether a damaged record waits for an absent replica or for a restore. The agent of the repairs. */
     public volatile boolean awaitsRepair;

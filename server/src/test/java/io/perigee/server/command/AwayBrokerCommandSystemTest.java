@@ -63,6 +63,26 @@ class AwayBrokerCommandSystemTest extends TwoBrokersFixture
     }
 
     @Test
+    void shouldLetARemovedBrokerJoinOnlyByACommand() throws Exception
+    {
+        run(ExitCode.OK, "topics create prices --queues 2");
+        run(ExitCode.OK, "topics last-values prices --max-keys 10");
+        run(ExitCode.OK, "pub prices old --key b");
+        second.terminate();
+        second.awaitExit();
+        run(ExitCode.OK, "cluster remove b2 --force");
+        second = broker("b2");
+        Await.until(() -> Commands.runAt(nameServer.address(), "cluster", "health").out().contains("removed: "));
+
+        assertEquals(List.of(), run(ExitCode.OK, "sub prices --last-values --until end --raw").lines());
+        assertTrue(run(ExitCode.FAILED, "cluster resume b2").err().contains("PG-1055"));
+        run(ExitCode.OK, "cluster resume b2 --force");
+        run(ExitCode.OK, "cluster health --wait 10s");
+        Await.until(() -> 1 + 4 == run(ExitCode.OK, "topics describe prices").lines().size());
+        assertEquals(List.of("old"), run(ExitCode.OK, "sub prices --last-values --until end --raw").lines());
+    }
+
+    @Test
     void shouldNameTheTopicsThatANewLogLacks() throws Exception
     {
         run(ExitCode.OK, "topics create orders --queues 2");

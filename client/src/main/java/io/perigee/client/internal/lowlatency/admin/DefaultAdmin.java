@@ -122,6 +122,16 @@ public final class DefaultAdmin implements Admin
     @Override
     public TopicInfo createTopic(final String topic, final int queueCount)
     {
+        if (queueCount > 0)
+        {
+            new KeyMoveCheck(context, calls).checkCreation(this, NameChecks.checkTopic(topic));
+        }
+        return forceCreateTopic(topic, queueCount);
+    }
+
+    @Override
+    public TopicInfo forceCreateTopic(final String topic, final int queueCount)
+    {
         if (queueCount < 1)
         {
             throw new PerigeeException(ErrorCode.QUEUE_COUNT_INVALID, topic);
@@ -203,6 +213,13 @@ public final class DefaultAdmin implements Admin
 
     @Override
     public void resumeBroker()
+    {
+        new KeyMoveCheck(context, calls).checkResumption(this);
+        forceResumeBroker();
+    }
+
+    @Override
+    public void forceResumeBroker()
     {
         alterBroker(Permission.READ_WRITE);
     }

@@ -307,8 +307,8 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         }
         if (ErrorCode.KEY_AT_OTHER_BROKER == code)
         {
-            throw setup.failure(code, "sends a last value to broker " + publisher.broker().name() + ". To allow " +
-                "that, set " + ClientContext.LAST_VALUE_BROKER + " to named", null);
+            throw setup.failure(code, "sends a key to broker " + publisher.broker().name() + ". To allow " +
+                "that, set " + ClientContext.KEY_BROKER + " to named", null);
         }
         if (ErrorCode.QUEUE_NOT_FOUND == code || code.kind().stopsClient())
         {
