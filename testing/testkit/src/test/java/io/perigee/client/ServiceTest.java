@@ -487,17 +487,21 @@ class ServiceTest extends ClientFixture
     @Test
     void shouldCopyALargeSnapshotOnceWhileRetentionRemovesOlderSegments()
     {
+        // The move is due at half of the disk, when retention is still removing the log before the snapshot.
+        broker.disk.capacityBytes(80L * MAX_MESSAGE_LENGTH);
+        broker.restart((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 50_000_000L).journal()
+            .set(JournalContext.RETENTION_INTERVAL, 1_000_000L)
+            .set(JournalContext.RETENTION_LENGTH, 52L * MAX_MESSAGE_LENGTH));
         broker.admin().createTopic("other", 1);
-        flood();
+        IntStream.range(0, 4).forEach((i) -> flood());
         final CountingService large = new CountingService();
-        large.paddingLength = 4 * MAX_MESSAGE_LENGTH;
+        large.paddingLength = 8 * MAX_MESSAGE_LENGTH;
         runAndApply(large, "a").close();
         final long chunkCount = broker.admin().queueOffsets(NAMES.snapshots(), 0).maxOffset();
-        IntStream.range(0, 6).forEach((i) -> flood());
-
         final long manifestCount = manifestCount();
-        broker.restart(this::shortenRetention);
-        await(() -> manifestCount() > manifestCount);
+
+        IntStream.range(0, 4).forEach((i) -> flood());
+        assertEquals(manifestCount + 1, manifestCount());
         final long copyCount = broker.admin().queueOffsets(NAMES.snapshots(), 0).maxOffset() - chunkCount;
         assertTrue(copyCount <= large.paddingLength / (64 * 1024) + 2, copyCount + " chunks");
     }
