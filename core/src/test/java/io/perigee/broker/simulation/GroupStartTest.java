@@ -1,7 +1,9 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.client.Admin;
 import io.perigee.client.Processor;
 import io.perigee.client.StepHandler;
+import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
@@ -239,6 +241,33 @@ class GroupStartTest extends SubscriberCluster
         member.stop();
         member().connect(first, second);
         assertReceived(expected);
+    }
+
+    @Test
+    void shouldEndTheWaitForABrokerWithAReset()
+    {
+        passMs(2_000);
+        second.stop();
+        final Subscriber subscriber = member().connect(first).subscribers.get(0);
+        assertEquals(ErrorCode.BROKER_AWAY, subscriber.fault());
+
+        first.administer((admin) -> admin.resetOffsets("g", TOPIC, Admin.LATEST));
+        send("new", first);
+
+        assertReceived(expected);
+        assertEquals(ErrorCode.OK, subscriber.fault());
+    }
+
+    @Test
+    void shouldQueryABrokerOfTheRouteAtWhichTheMemberHasNoSubscriber()
+    {
+        final Member member = member();
+        member.assignment.start(TOPIC).onRoute(List.of(first.name, second.name));
+        member.connect(first);
+        send("new", first);
+
+        assertReceived(expected);
+        assertEquals(List.of(), member.events);
     }
 
     @Test

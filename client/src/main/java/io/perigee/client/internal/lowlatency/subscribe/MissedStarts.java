@@ -7,11 +7,9 @@ import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
-import io.perigee.client.internal.shared.start.StartPoint;
 import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.client.internal.shared.start.TopicStart;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.GroupStartAction;
 import org.agrona.CloseHelper;
 
 import java.util.HashMap;
@@ -65,8 +63,7 @@ final class MissedStarts
         {
             if (reads.isEmpty())
             {
-                reads.add(topic, requests.groupStart(
-                    GroupStartAction.READ, groupId, topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE));
+                reads.add(topic, requests.readStart(groupId, topic.topicId()));
             }
             return Result.AWAITS_OWN_BROKER;
         }

@@ -234,8 +234,7 @@ public final class BrokerStart
     {
         sentNs = context.nanoClock().nanoTime();
         sentReadings++;
-        request.add(topic, requests.groupStart(
-            GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE));
+        request.add(topic, requests.readStart(membership.groupId(), topic.topicId()));
     }
 
     private boolean isReadDue(final long nowNs)

@@ -62,7 +62,7 @@ public final class SubscriberProxy extends RequestProxy
     }
 
     /** Read or store the start of a group. */
-    public long groupStart(
+    long groupStart(
         final int action,
         final int groupId,
         final int topicId,
@@ -72,6 +72,12 @@ public final class SubscriberProxy extends RequestProxy
     {
         groupStart(action, groupId, topicId, replacedId).argument(startMs).queueId(0).startId(startId);
         return write(groupStartEncoder.encodedLength());
+    }
+
+    /** Read the broker's clock, and what it has stored about a group in a topic. */
+    public long readStart(final int groupId, final int topicId)
+    {
+        return groupStart(GroupStartAction.READ, groupId, topicId, StartPoint.NONE, 0, StartPoint.NONE);
     }
 
     /** Move a group back in a queue, as long as the broker has the start that is replaced. */
