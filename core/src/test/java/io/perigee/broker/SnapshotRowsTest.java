@@ -19,6 +19,7 @@ import java.util.Random;
 import static io.perigee.broker.TablesTest.newTables;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +28,18 @@ class SnapshotRowsTest
 {
     private static final int SHORT_SLICE = 1;
     private static final int MUTATIONS = 20_000;
+
+    @Test
+    void shouldKeepTheWaitAfterALoss()
+    {
+        final Tables tables = largeTables();
+        tables.groups.byId(1).committed(1, 0).apply(~9, 5);
+        final Tables copy = decode(encode(tables, 64 * 1024));
+
+        assertEquals(9, copy.groups.byId(1).offset(1, 0).resetEpoch());
+        assertTrue(copy.groups.byId(1).offset(1, 0).isAfterLoss());
+        assertFalse(copy.groups.byId(1).offset(1, 1).isAfterLoss());
+    }
 
     @Test
     void shouldReadWhatWasWritten()

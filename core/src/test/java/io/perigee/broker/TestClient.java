@@ -442,7 +442,8 @@ class TestClient
     {
         final OffsetCommitEncoder commit = new OffsetCommitEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence++).generation(generation).queueOffset(queueOffset)
-            .topicId(1).queueId(0).groupId(groupId).durable(isDurable ? 1 : 0).logId(logId).resetEpoch(resetEpoch);
+            .topicId(1).queueId(0).groupId(groupId).durable(isDurable ? 1 : 0).logId(logId).resetEpoch(resetEpoch)
+            .afterLoss(0);
         deliver(commit.encodedLength());
     }
 

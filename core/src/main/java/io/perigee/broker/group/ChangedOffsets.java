@@ -52,7 +52,7 @@ public final class ChangedOffsets
         for (CommittedOffset offset = first; null != offset && rows < rowLimit; offset = offset.nextChanged)
         {
             GroupRecords.putOffsetsRow(buffer, rows * GroupRecords.OFFSETS_ROW_LENGTH,
-                offset.groupId(), offset.topicId(), offset.queueId(), offset.resetEpoch(), offset.currentOffset());
+                offset.groupId(), offset.topicId(), offset.queueId(), offset.storedEpoch(), offset.currentOffset());
             rows++;
         }
 

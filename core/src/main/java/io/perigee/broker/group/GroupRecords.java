@@ -16,6 +16,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *                  or, for a start: groupId i32, -topicId i32, replaced id i32, id i32, time i64
  *   LEASES         rows of: groupId i32, topicId i32, queueId i32, timeoutMs i32, generation i64, memberId i64
  * </pre>
+ * From record version 7 on, a group that waits after a loss has the complement of its epoch, also in a snapshot.
  * A version that has no starts ignores their rows, as it does those of a deleted topic.
  */
 public final class GroupRecords

@@ -107,6 +107,7 @@ final class LeaseRequest extends QueueRequest
             .wasTaken(wasTaken ? 1 : 0)
             .retryMs(retryMs)
             .reachedLimit(limit)
+            .afterLoss(isAfterLoss ? 1 : 0)
             .encodedLength();
     }
 
@@ -168,8 +169,7 @@ final class LeaseRequest extends QueueRequest
         wasTaken = null != owner && newOwnerId != owner.lease().memberId() && owner.lease().generation() > generation;
         session.hold(Right.READ, topicName());
         generation = lease.generation();
-        queueOffset = offset.currentOffset();
-        resetEpoch = offset.resetEpoch();
+        answerWith(offset);
         endPosition = end;
 
         return true;

@@ -16,6 +16,7 @@ final class OffsetCommitRequest extends QueueRequest
     private long target;
     /** The log that the offset belongs to; 0 if the client does not say. */
     private long clientLogId;
+    private boolean reportsLoss;
 
     OffsetCommitRequest(final GroupCoordinator coordinator, final long logId)
     {
@@ -33,6 +34,7 @@ final class OffsetCommitRequest extends QueueRequest
         isDurable = 0 != frame.durable();
         clientLogId = frame.logId();
         resetEpoch = frame.resetEpoch();
+        reportsLoss = 1 == frame.afterLoss();
 
         return isDurable ? RequestKind.OFFSET_COMMIT_DURABLE : RequestKind.OFFSET_COMMIT;
     }
@@ -53,6 +55,10 @@ final class OffsetCommitRequest extends QueueRequest
         }
 
         final CommittedOffset offset = group.committed(topicId, queueId);
+        if (reportsLoss && target < 0)
+        {
+            target = offset.currentOffset() < 0 ? queue.consumeQueue().minOffset() : offset.currentOffset();
+        }
         // The member may have read further at the master.
         target = server.writesLog() ? target : Math.min(target, queue.nextAppendOffset);
         final ErrorCode code = commitStatus(queue, offset);
@@ -60,9 +66,13 @@ final class OffsetCommitRequest extends QueueRequest
         {
             coordinator.changedOffsets.add(offset);
         }
+        if (ErrorCode.OK == code && reportsLoss && !offset.isAfterLoss())
+        {
+            offset.markLoss();
+            coordinator.changedOffsets.add(offset);
+        }
         finish(code);
-        queueOffset = offset.currentOffset();
-        resetEpoch = offset.resetEpoch();
+        answerWith(offset);
         final long end = isDurable ? coordinator.appendChanged() : 0;
 
         return end >= 0 || refuseAppend(end);

@@ -74,8 +74,7 @@ final class OffsetQueryRequest extends QueueRequest
         final CommittedOffset offset = null == group ? null : group.offset(topicId, queueId);
         if (null != offset)
         {
-            queueOffset = offset.currentOffset();
-            resetEpoch = offset.resetEpoch();
+            answerWith(offset);
         }
         // The next leader must not answer with an older offset.
         isDurable = Server.LEADER == server;

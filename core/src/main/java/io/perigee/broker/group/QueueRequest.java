@@ -19,6 +19,7 @@ abstract class QueueRequest extends GroupRequest
     /** Of the answer. */
     long queueOffset;
     int resetEpoch;
+    boolean isAfterLoss;
     private final OffsetReplyEncoder reply = new OffsetReplyEncoder();
     private GroupMembers.Member[] restarted = GroupMembers.NO_MEMBERS;
 
@@ -51,6 +52,7 @@ abstract class QueueRequest extends GroupRequest
             .status(status)
             .resetEpoch(resetEpoch)
             .reachedLimit(limit)
+            .afterLoss(isAfterLoss ? 1 : 0)
             .encodedLength();
     }
 
@@ -62,6 +64,14 @@ abstract class QueueRequest extends GroupRequest
         queueId = newQueueId;
         queueOffset = 0;
         resetEpoch = 0;
+        isAfterLoss = false;
+    }
+
+    final void answerWith(final CommittedOffset offset)
+    {
+        queueOffset = offset.currentOffset();
+        resetEpoch = offset.resetEpoch();
+        isAfterLoss = offset.isAfterLoss();
     }
 
     /** The queue; null, with the reason in the status, if there is none. */

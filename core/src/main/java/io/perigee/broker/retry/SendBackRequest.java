@@ -97,6 +97,6 @@ final class SendBackRequest extends Request
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
         return reply.wrapAndApplyHeader(buffer, 0, header)
-            .queueOffset(0).status(status).resetEpoch(0).reachedLimit(limit).encodedLength();
+            .queueOffset(0).status(status).resetEpoch(0).reachedLimit(limit).afterLoss(0).encodedLength();
     }
 }

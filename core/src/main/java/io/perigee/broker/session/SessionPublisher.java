@@ -100,6 +100,7 @@ public final class SessionPublisher
             .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
             .maxIdempotentInFlight(maxIdempotentInFlight())
             .staleness(session.staleness.ordinal())
+            .shortLog(ctx.replica().isLogShort ? 1 : 0)
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence() + session.refusalDetail +
                 (ErrorCode.TOO_MANY_SESSIONS != status ?

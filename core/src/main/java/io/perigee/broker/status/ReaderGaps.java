@@ -1,5 +1,8 @@
 package io.perigee.broker.status;
 
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.session.Session;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.Names;
@@ -9,6 +12,7 @@ import io.perigee.protocol.WaitingQueue;
 import io.perigee.protocol.access.Right;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The reports of readers about messages that they cannot get: where they wait, and how many they have skipped. Only
- * delivery writes, and any thread may read. Nothing is stored, because a waiting reader repeats its report.
+ * delivery writes, and any thread may read. A waiting reader repeats its report. A wait after a loss is also
+ * stored with the offset of its group, and is listed while the group is stopped.
  */
 public final class ReaderGaps
 {
@@ -26,13 +31,15 @@ public final class ReaderGaps
     /** A RocketMQ client repeats a failed pull after 3 s, and the gateway reports the wait only then. */
     private static final long REPORT_LIFE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private final GroupTable groups;
     private final TopicTable topics;
     private final Map<Place, Wait> waits = new ConcurrentHashMap<>();
     private final Map<String, Long> skipped = new ConcurrentHashMap<>();
 
-    public ReaderGaps(final TopicTable topics)
+    public ReaderGaps(final GroupTable groups)
     {
-        this.topics = topics;
+        this.groups = groups;
+        this.topics = groups.topics();
     }
 
     /** Ignores a report about a queue that does not exist, or that the session may not consume. */
@@ -71,7 +78,11 @@ public final class ReaderGaps
     /** Sorted by group, topic and queue. */
     public List<WaitingQueue> waits()
     {
-        return waits.values().stream().map(Wait::queue).sorted(Comparator.comparing(WaitingQueue::group)
+        final Map<Place, WaitingQueue> all = new HashMap<>();
+        waits.forEach((place, wait) -> all.put(place, wait.queue));
+        groups.shared().forEach((group) -> addLosses(group, all));
+
+        return all.values().stream().sorted(Comparator.comparing(WaitingQueue::group)
             .thenComparing(WaitingQueue::topic).thenComparingInt(WaitingQueue::queueId)).toList();
     }
 
@@ -79,6 +90,19 @@ public final class ReaderGaps
     public Map<String, Long> skippedMessages()
     {
         return new TreeMap<>(skipped);
+    }
+
+    private void addLosses(final Group group, final Map<Place, WaitingQueue> all)
+    {
+        for (final CommittedOffset offset : group.sharedOffsets())
+        {
+            final String topic = offset.isAfterLoss() ? topics.nameOf(offset.topicId()) : null;
+            if (null != topic && all.size() < MAX_WAITS)
+            {
+                all.putIfAbsent(new Place(group.name(), topic, offset.queueId()), new WaitingQueue(
+                    group.name(), topic, offset.queueId(), offset.currentOffset(), ErrorCode.WAITS_AFTER_LOSS));
+            }
+        }
     }
 
     private static boolean mayConsume(final Session session, final String group, final String topic)

@@ -5,7 +5,9 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
+import io.perigee.gateway.session.QueueId;
 import io.perigee.gateway.session.QueueName;
+import io.perigee.gateway.session.QueueReadAhead;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +24,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
  * A group's offset in one queue. Reads and commits reach the broker one after the other.
  * <p>
  * RocketMQ's commits have no epoch. So after a reset they are ignored until a client reads at the new offset.
+ * <p>
+ * If the queue loses messages that an orderly or lite pull consumer has not consumed, the broker stores that with the
+ * offset, and such consumers wait until a reset.
  */
 public final class GroupQueue
 {
@@ -45,6 +50,12 @@ public final class GroupQueue
 
     /** The group has got the messages before this offset. */
     private long reachedOffset;
+    /** End of the queue, as far as a consumer that needs each message has seen it; 0 after a loss. */
+    private long neededOffset;
+    /** The highest offset that a client has committed since the last reset. */
+    private long consumedOffset;
+    /** Whether the last reader continues after a loss, so that its commits end the wait. */
+    private boolean skipsLoss;
     private boolean hasPull;
     private boolean isChecked;
     private long unsentOffset = NONE;
@@ -118,11 +129,31 @@ public final class GroupQueue
         reachedOffset = isAhead(offset) ? reachedOffset : Math.max(reachedOffset, nextOffset);
     }
 
+    /**
+     * Whether a reader must wait after a loss. Otherwise take note of the end of its queue.
+     *
+     * @param needsAll whether its consumer would not show a gap to the application.
+     */
+    public boolean waitsAfterLoss(final QueueReadAhead reader, final boolean needsAll)
+    {
+        skipsLoss = !needsAll || reader.skipsGaps();
+        if (skipsLoss || null == stored)
+        {
+            return false;
+        }
+        if (!stored.isAfterLoss() && NONE == resetOffset && stored.queue().equals(reader.queue()))
+        {
+            neededOffset = Math.max(neededOffset, reader.maxOffset());
+        }
+        return stored.isAfterLoss();
+    }
+
     /** Move the offset forward, with the next periodic commit. */
     public void advance(final long queueOffset)
     {
         if (NONE == resetOffset)
         {
+            consumedOffset = Math.max(consumedOffset, queueOffset);
             unsentOffset = Math.max(unsentOffset, queueOffset);
         }
     }
@@ -147,7 +178,8 @@ public final class GroupQueue
         {
             resetOffset = NONE == last.queueOffset() ? cutOffset : Math.min(cutOffset, last.queueOffset());
             unsentOffset = NONE;
-            return session.commit(group, last, resetOffset, true);
+            final boolean isLoss = last.isAfterLoss() || hasUnread() && cutOffset < neededOffset;
+            return session.commit(group, last, resetOffset, true).thenCompose((moved) -> onRewound(moved, isLoss));
         }));
     }
 
@@ -210,6 +242,7 @@ public final class GroupQueue
     CompletableFuture<GroupOffset> commit(final long queueOffset, final boolean mayMoveBack)
     {
         unsentOffset = mayMoveBack ? NONE : unsentOffset;
+        consumedOffset = NONE == resetOffset ? Math.max(consumedOffset, queueOffset) : consumedOffset;
         return NONE != resetOffset ? completedFuture(stored) : enqueue(() -> store(queueOffset, mayMoveBack));
     }
 
@@ -275,14 +308,15 @@ public final class GroupQueue
         final boolean isKnown = isCurrent && (stored.queue().exists() || 0 == queueOffset);
         return (isKnown ? completedFuture(stored) : fetch()).thenCompose((last) ->
         {
-            final boolean moves = NONE == resetOffset && last.queue().exists() && queueOffset != last.queueOffset();
+            final boolean moves = NONE == resetOffset && last.queue().exists() && queueOffset != last.queueOffset() &&
+                (skipsLoss || !last.isAfterLoss());
             return moves ? session.commit(group, last, queueOffset, mayMoveBack) : completedFuture(last);
         });
     }
 
     private CompletableFuture<GroupOffset> fetch()
     {
-        return session.join(group).thenCompose((member) -> session.committed(group, name)).thenApply((fetched) ->
+        return session.join(group).thenCompose((member) -> session.committed(group, name)).thenCompose((fetched) ->
         {
             // The clients' offsets also mean nothing in another log, or in a recreated topic.
             if (null != stored && (fetched.resetEpoch() > stored.resetEpoch() ||
@@ -290,9 +324,38 @@ public final class GroupQueue
             {
                 resetOffset = Math.max(0, fetched.queueOffset());
                 unsentOffset = NONE;
+                return isUnreadLost(fetched.queue()).thenCompose((isLoss) -> onRewound(fetched, isLoss));
             }
-            return fetched;
+            return completedFuture(fetched);
         }).thenCompose(this::runChecks);
+    }
+
+    /** Another log may continue the last one without a loss, as after most promotions. */
+    private CompletableFuture<Boolean> isUnreadLost(final QueueId queue)
+    {
+        if (!hasUnread() || !queue.exists() || queue.equals(stored.queue()))
+        {
+            return completedFuture(false);
+        }
+
+        return queue.topicId() != stored.queue().topicId() ? completedFuture(true) :
+            session.range(name).thenApply((range) -> range.maxOffset() < neededOffset);
+    }
+
+    private boolean hasUnread()
+    {
+        return null != stored && neededOffset > Math.max(consumedOffset, stored.queueOffset());
+    }
+
+    /** The offsets of the clients no longer count. */
+    private CompletableFuture<GroupOffset> onRewound(final GroupOffset last, final boolean isLoss)
+    {
+        return (isLoss ? session.commitLoss(group, last) : completedFuture(last)).thenApply((answer) ->
+        {
+            neededOffset = 0;
+            consumedOffset = 0;
+            return answer;
+        });
     }
 
     private boolean isAhead(final long offset)

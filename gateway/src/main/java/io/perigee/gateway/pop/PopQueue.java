@@ -244,6 +244,16 @@ final class PopQueue
             reader = topic.groups.readers().open(pop.owner, name, filter, startOffset);
             reader.listen(topic::serve);
         }
+        if (group.waitsAfterLoss(reader, pop.isOrderly))
+        {
+            reader.reportWait(topic.group, ErrorCode.WAITS_AFTER_LOSS);
+            return null;
+        }
+        if (pop.isOrderly && !group.isCurrent())
+        {
+            // The answer after a cut may show a loss.
+            return null;
+        }
         if (reader.isAtDamage())
         {
             reader.reportWait(topic.group);
@@ -265,7 +275,7 @@ final class PopQueue
     {
         if (reader.isCut())
         {
-            group.onCut(reader.movedOffset());
+            group.onCut(reader.movedOffset()).thenRun(topic::serve);
         }
         else if (reader.removedCount() > 0)
         {

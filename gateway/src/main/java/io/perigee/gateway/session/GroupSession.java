@@ -14,6 +14,7 @@ import io.perigee.client.internal.lowlatency.admin.QueueCalls;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.admin.TransactionCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
+import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.lowlatency.session.SourceCheck;
 import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.protocol.ClientRow;
@@ -102,10 +103,21 @@ public final class GroupSession
         final QueueId queue = last.queue();
         return run(requests, () -> membership(group).then((member) -> QueueCalls
             .offset((out) -> out.offsetCommit(queue.topicId(), queue.queueId(), member.groupId(), member.generation(),
-                queueOffset, queue.logId(), last.resetEpoch(), false))
+                queueOffset, queue.logId(), last.resetEpoch(), 0))
             .then((stored) -> !mayMoveBack || stored.queueOffset() <= queueOffset ? Call.value(stored) :
                 QueueCalls.reset(queue.topicId(), queue.queueId(), member.groupId(), queueOffset, false))
-            .map((stored) -> new GroupOffset(queue, stored.queueOffset(), stored.resetEpoch()))));
+            .map((stored) -> offsetIn(queue, stored))));
+    }
+
+    /** Store with the offset of a group that it waits, because unread messages are lost. */
+    public CompletableFuture<GroupOffset> commitLoss(final String group, final GroupOffset last)
+    {
+        final QueueId queue = last.queue();
+        return run(requests, () -> membership(group).then((member) -> QueueCalls
+            .offset((out) -> out.offsetCommit(queue.topicId(), queue.queueId(), member.groupId(), member.generation(),
+                GroupOffset.NONE, queue.logId(), last.resetEpoch(),
+                RequestProxy.COMMIT_DURABLE | RequestProxy.COMMIT_AFTER_LOSS))
+            .map((stored) -> offsetIn(queue, stored))));
     }
 
     /**
@@ -217,11 +229,16 @@ public final class GroupSession
             .map((id) -> new QueueId(session.handshake().logId(), id, name.queueId()));
     }
 
+    private static GroupOffset offsetIn(final QueueId queue, final QueueCalls.Offset stored)
+    {
+        return new GroupOffset(queue, stored.queueOffset(), stored.resetEpoch(), stored.isAfterLoss());
+    }
+
     private static Call<GroupOffset> committed(final int groupId, final QueueId queue)
     {
-        return !queue.exists() ? Call.value(new GroupOffset(queue, 0, 0)) :
+        return !queue.exists() ? Call.value(new GroupOffset(queue, 0, 0, false)) :
             QueueCalls.committed(queue.topicId(), queue.queueId(), groupId)
-            .map((stored) -> new GroupOffset(queue, stored.queueOffset(), stored.resetEpoch()));
+            .map((stored) -> offsetIn(queue, stored));
     }
 
     /**

@@ -177,7 +177,12 @@ public final class QueueReadAhead implements QueueRead.Listener
     /** A group waits at the damaged or removed messages. Reports that to the broker and the log, and returns why. */
     public PerigeeException reportWait(final String group)
     {
-        final ErrorCode reason = isAtDamage() ? ErrorCode.WAITS_AT_DAMAGE : ErrorCode.WAITS_AT_GAP;
+        return reportWait(group, isAtDamage() ? ErrorCode.WAITS_AT_DAMAGE : ErrorCode.WAITS_AT_GAP);
+    }
+
+    /** The same for a reason that the reader does not have. */
+    public PerigeeException reportWait(final String group, final ErrorCode reason)
+    {
         final PerigeeException wait = new PerigeeException(reason, "offset " + offset() + " of " + name +
             (isAtDamage() ? ", " + damage : "") + "; " +
             new WaitingQueue(group, name.topic(), name.queueId(), offset(), reason).fix());

@@ -19,6 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Subscribers and processors at messages that are damaged, removed or lost. */
 class SubscriberGapsTest extends SubscriberFixture
 {
+    private PerigeeClient client;
+
     private final List<Throwable> brokerErrors = new ArrayList<>();
     private long damagedPosition;
 
@@ -160,7 +162,38 @@ class SubscriberGapsTest extends SubscriberFixture
     }
 
     @Test
-    void shouldWaitAfterTheDeletionOfUnreadMessagesUntilTheGroupIsReset()
+    void shouldLetTheNextMemberWaitAfterALossAlsoAfterARestartOfTheBroker()
+    {
+        loseUnreadMessage();
+        subscriber.close();
+        broker.restartFrom(broker.disk.copy());
+        admin((admin) -> assertEquals(
+            List.of(new WaitingQueue("g", "orders", 0, 0, ErrorCode.WAITS_AFTER_LOSS)), admin.listWaitingQueues()));
+
+        open(member());
+        pollMs(14_000);
+        assertEquals(List.of("0:a"), messages);
+        assertEquals(ErrorCode.WAITS_AFTER_LOSS, subscriber.fault());
+
+        admin((admin) -> admin.resetOffsets("g", "orders", 0));
+        pollMs(7_000);
+        assertEquals(List.of("0:a", "0:c"), messages);
+        admin((admin) -> assertEquals(List.of(), admin.listWaitingQueues()));
+    }
+
+    @Test
+    void shouldEndAStoredWaitWithTheCommitOfAMemberThatSkips()
+    {
+        loseUnreadMessage();
+        subscriber.close();
+
+        open(member().skipGaps(true).commitsDelivered(true));
+        pollMs(14_000);
+        assertEquals(List.of("0:a", "0:c"), messages);
+        admin((admin) -> assertEquals(List.of(), admin.listWaitingQueues()));
+    }
+
+    private void loseUnreadMessage()
     {
         broker.store(0, "a", "b");
         open(member());
@@ -168,6 +201,12 @@ class SubscriberGapsTest extends SubscriberFixture
         cutAll();
         recreateWith("c");
         pollMs(4_000);
+    }
+
+    @Test
+    void shouldWaitAfterTheDeletionOfUnreadMessagesUntilTheGroupIsReset()
+    {
+        loseUnreadMessage();
         assertEquals(List.of("0:a"), messages);
         assertEquals(ErrorCode.WAITS_AFTER_LOSS, subscriber.fault());
 
@@ -207,7 +246,8 @@ class SubscriberGapsTest extends SubscriberFixture
     /** Without a listener. */
     private void open(final Subscription subscription)
     {
-        subscriber = client().addSubscriber(subscription);
+        client = null == client ? client() : client;
+        subscriber = client.addSubscriber(subscription);
         subscriber.awaitConnected(TIMEOUT);
     }
 

@@ -50,6 +50,7 @@ public final class SessionHandshake
     private int maxAttributesLengthBytes;
     /** As of the ConnectReply, or of the last StaleNotice. */
     Staleness staleness = Staleness.NONE;
+    private boolean isLogShort;
     private ErrorCode previousEnd = ErrorCode.OK;
     private ErrorCode refusal = ErrorCode.OK;
     private String explanation = "";
@@ -183,6 +184,12 @@ public final class SessionHandshake
         return brokerId;
     }
 
+    /** Whether the replica lacks old messages that its master keeps. */
+    public boolean isLogShort()
+    {
+        return isLogShort;
+    }
+
     /** Id of the broker's log. */
     public long logId()
     {
@@ -287,6 +294,7 @@ public final class SessionHandshake
         timeoutNs = other.timeoutNs;
         brokerName = other.brokerName;
         staleness = other.staleness;
+        isLogShort = other.isLogShort;
         previousEnd = ErrorCode.OK;
         previousSessionId = 0;
     }
@@ -300,6 +308,7 @@ public final class SessionHandshake
         traceInterval = replyDecoder.traceInterval();
         maxIdempotentInFlight = replyDecoder.maxIdempotentInFlight();
         staleness = Staleness.of(replyDecoder.staleness());
+        isLogShort = 1 == replyDecoder.shortLog();
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
         maxInFlight = Math.min(options.maxInFlight(), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();

@@ -114,7 +114,7 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
     void commit(final int groupId, final int topicId, final long generation)
     {
         write(new OffsetCommitEncoder().wrapAndApplyHeader(frame, 0, header)
-            .groupId(groupId).topicId(topicId).generation(generation).limit());
+            .groupId(groupId).topicId(topicId).generation(generation).afterLoss(0).limit());
     }
 
     /** Send a body of one byte to queue 0. */

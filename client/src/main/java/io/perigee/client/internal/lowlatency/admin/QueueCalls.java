@@ -26,8 +26,9 @@ public final class QueueCalls
      *
      * @param queueOffset -1 for none.
      * @param resetEpoch  rises at each reset of the group.
+     * @param isAfterLoss whether a member has waited there, because unread messages are lost.
      */
-    public record Offset(long queueOffset, int resetEpoch)
+    public record Offset(long queueOffset, int resetEpoch, boolean isAfterLoss)
     {
     }
 
@@ -57,7 +58,8 @@ public final class QueueCalls
     /** A query, commit or send-back. */
     public static Call<Offset> offset(final ToLongFunction<RequestProxy> writer)
     {
-        return Call.of(writer, (answer) -> new Offset(answer.queueOffset(), answer.offsets().resetEpoch()));
+        return Call.of(writer, (answer) ->
+            new Offset(answer.queueOffset(), answer.offsets().resetEpoch(), 1 == answer.offsets().afterLoss()));
     }
 
     public static Call<Offset> committed(final int topicId, final int queueId, final int groupId)

@@ -18,6 +18,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public class RequestProxy
 {
+    /** Flag of a commit: answer when the offset is stored. */
+    public static final int COMMIT_DURABLE = 1;
+    /** Flag of a commit: the member waits, because unread messages are lost. */
+    public static final int COMMIT_AFTER_LOSS = 2;
     /** The offset that the group has committed. */
     public static final int OFFSET_COMMITTED = 1;
     /** The first offset that is stored. */
@@ -139,11 +143,12 @@ public class RequestProxy
         final long queueOffset,
         final long logId,
         final int resetEpoch,
-        final boolean isDurable)
+        final int flags)
     {
         return write(offsetCommitEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .topicId(topicId).queueId(queueId).groupId(groupId).generation(generation).queueOffset(queueOffset)
-            .logId(logId).resetEpoch(resetEpoch).durable(isDurable ? 1 : 0).encodedLength());
+            .logId(logId).resetEpoch(resetEpoch).durable(0 == (flags & COMMIT_DURABLE) ? 0 : 1)
+            .afterLoss(0 == (flags & COMMIT_AFTER_LOSS) ? 0 : 1).encodedLength());
     }
 
     /** @param delayLevel 0 for the next one, negative for a dead letter. */

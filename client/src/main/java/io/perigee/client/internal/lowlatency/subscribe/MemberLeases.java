@@ -9,6 +9,7 @@ import io.perigee.client.internal.lowlatency.subscribe.delivery.Pulls;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueLease;
+import io.perigee.client.internal.lowlatency.subscribe.queue.QueueLoss;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
@@ -61,6 +62,7 @@ final class MemberLeases
     private final BoundCalls<QueueSubscription> requested;
     private final BoundCalls<GroupMembership> renewal;
     private final BoundCalls<GroupMembership> releases;
+    private final BoundCalls<QueueSubscription> losses;
     private final MemberLifecycle lifecycle = new MemberLifecycle();
     private final MemberList members = new MemberList();
     private long assignedVersion;
@@ -99,6 +101,9 @@ final class MemberLeases
         this.requested = connection.calls().bind(this::onAnswer);
         this.renewal = connection.calls().bind((member, answer) -> onRenewal(answer.status()));
         this.releases = connection.calls().bind((member, answer) -> isReleaseUnanswered &= !answer.isLatest());
+        this.losses = connection.calls().bind((queue, answer) ->
+            QueueLoss.onReport(queue, null != queue.loss() && ErrorCode.OK == answer.status()));
+        pulls.lossHandler(this::storeLoss);
     }
 
     /** The session has joined the group, and the queues are known. */
@@ -504,9 +509,20 @@ final class MemberLeases
         listener.onQueueLost(queue.topic().name(), queue.queueId());
     }
 
+    /** A slave stores no offsets. */
+    private void storeLoss(final QueueSubscription queue)
+    {
+        if (!queue.loss().isStored() && queue.lease().isHeld() && connection.broker().isMaster() &&
+            !losses.contains(queue))
+        {
+            losses.add(queue, requests.commitLoss(membership, queue));
+        }
+    }
+
     private void onGranted(final QueueSubscription queue, final LeaseReplyDecoder reply, final boolean isNew)
     {
         setup.locator().onGroupOffset(queue, reply.queueOffset(), reply.resetEpoch());
+        QueueLoss.onReport(queue, 1 == reply.afterLoss());
         if (queue.lease().isEnding())
         {
             queue.stop();

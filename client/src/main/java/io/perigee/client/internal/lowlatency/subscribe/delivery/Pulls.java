@@ -15,6 +15,7 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Pulls the queues of a delivery session, and gives credit. Single queues are pulled from a slave instead, for as long
@@ -40,6 +41,7 @@ public final class Pulls
     /** Ids of the interrupted pulls that the broker has yet to stop. */
     private final LongArrayList interrupted = new LongArrayList();
     private QueueSubscription[] queues = {};
+    private Consumer<QueueSubscription> lossHandler = (queue) -> {};
     private long pullCount;
     /** Null unless a session with a slave is open. */
     private BrokerSession slaveSession;
@@ -87,6 +89,12 @@ public final class Pulls
     public QueueRefusals refusals()
     {
         return refusals;
+    }
+
+    /** The handler gets a queue when it starts to wait after a loss, and then each second. */
+    public void lossHandler(final Consumer<QueueSubscription> handler)
+    {
+        lossHandler = handler;
     }
 
     DirectPulls direct()
@@ -312,7 +320,12 @@ public final class Pulls
     {
         if (ErrorCode.OK == queue.topic().sqlRefusal())
         {
-            return !gaps.waitsAfterLoss(queue);
+            final boolean waits = gaps.waitsAfterLoss(queue);
+            if (waits)
+            {
+                lossHandler.accept(queue);
+            }
+            return !waits;
         }
         refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
         return false;

@@ -157,9 +157,11 @@ public final class PlainCommits implements OffsetCommits
     {
         // A crash may have taken back the messages, or another member may have moved the group, since the commit.
         final boolean isHeld = queue.commit().isHeld() || !queue.lease().isHeld();
+        final int flags = (isFlushing && canStore ? RequestProxy.COMMIT_DURABLE : 0) |
+            (null != queue.loss() && queue.loss().isWaiting() ? RequestProxy.COMMIT_AFTER_LOSS : 0);
         final boolean isSent = !isHeld && pending.add(queue, requests.offsetCommit(
             queue.topic().topicId(), queue.queueId(), membership.groupId(), queue.lease().generation(),
-            queue.commit().offset(), queue.position().logId(), queue.resetEpoch(), isFlushing && canStore));
+            queue.commit().offset(), queue.position().logId(), queue.resetEpoch(), flags));
         if (isSent)
         {
             queue.commit().onSent(isFlushing && canStore);

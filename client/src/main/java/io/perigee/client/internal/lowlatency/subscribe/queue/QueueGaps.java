@@ -12,8 +12,9 @@ import java.util.Set;
  * <ul>
  * <li>At damage, and after retention, the queue stays before the missing messages. It is pulled again each second, so
  * it continues after a repair. A restarted reader meets the same gap.</li>
- * <li>After a loss or a deletion the broker has no trace of the messages, so only a reader that knew of them waits. Its
- * queue has moved, and is not pulled until a seek or a reset.</li>
+ * <li>After a loss or a deletion the broker has no trace of the messages, so only a reader that knew of them starts
+ * to wait. Its queue has moved, and is not pulled until a seek or a reset. A member stores the wait with the offset of
+ * its group, so later members wait too.</li>
  * </ul>
  */
 public final class QueueGaps
@@ -61,14 +62,16 @@ public final class QueueGaps
     public boolean waitsAfterLoss(final QueueSubscription queue)
     {
         final QueueLoss loss = queue.loss();
-        if (null == loss || skips(queue, loss.gap()))
+        if (null == loss ||
+            (null == loss.gap() ? skips(queue, Gap.LOSS) && skips(queue, Gap.DELETION) : skips(queue, loss.gap())))
         {
             queue.loss(null);
             return false;
         }
 
         queue.loss(loss.at(queue.position().nextOffset()));
-        refuse(queue, ErrorCode.WAITS_AFTER_LOSS, "at least " + loss.unreadCount() + " were unread when " +
+        refuse(queue, ErrorCode.WAITS_AFTER_LOSS, null == loss.gap() ? "an earlier member knew of them; " :
+            "at least " + loss.unreadCount() + " were unread when " +
             (Gap.DELETION == loss.gap() ? "the topic was deleted; " : "the log was shortened or replaced; "));
         return true;
     }
