@@ -81,6 +81,7 @@
     <field name="traceInterval" id="40" type="int32" description="A producer sends Trace before one in this many sends; 0: never"/>
     <field name="maxIdempotentInFlight" id="50" type="int32" description="Sends of an idempotent producer that may be unanswered; at least 1024"/>
     <field name="staleness" id="70" type="int32" description="As in StaleNotice"/>
+    <field name="shortLog" id="71" type="int32" description="1: the replica lacks old messages that its master or leader keeps"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
     <data name="ancestors" id="60" type="text" description="On the request lane: the ids of up to 16 logs that this one continues, the newest last, with commas between them"/>
@@ -345,6 +346,7 @@
     <field name="wasTaken" id="8" type="int32" description="1: another member had the queue after the lease that was named"/>
     <field name="retryMs" id="9" type="int32" description="For QUEUE_TAKEN: when the lease of a lost owner ends; 0 if the owner is connected"/>
     <field name="reachedLimit" id="10" type="int64" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
+    <field name="afterLoss" id="11" type="int32" description="As in OffsetReply"/>
   </sbe:message>
 
   <sbe:message name="OffsetCommit" id="25" description="Next offset that the group will consume from a queue">
@@ -358,6 +360,7 @@
     <field name="durable" id="8" type="int32" description="1: answered when the offset is committed in the log; 0: answered at once"/>
     <field name="logId" id="9" type="int64" description="Log that the offset belongs to"/>
     <field name="resetEpoch" id="10" type="int32" description="As in the last OffsetReply for this queue: a commit from before a reset is refused"/>
+    <field name="afterLoss" id="11" type="int32" description="1: the member waits, because unread messages are lost. A negative offset then keeps that of the group"/>
   </sbe:message>
 
   <sbe:message name="OffsetQuery" id="26">
@@ -377,6 +380,7 @@
     <field name="status" id="5" type="int32"/>
     <field name="resetEpoch" id="6" type="int32" description="How often the group's offset in this queue was reset"/>
     <field name="reachedLimit" id="7" type="int64" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
+    <field name="afterLoss" id="8" type="int32" description="1: a member has waited after a loss, and the group's offset was not reset or moved on since"/>
   </sbe:message>
 
   <sbe:message name="SendBack" id="52" description="Requests a retry of a message; answered by OffsetReply">

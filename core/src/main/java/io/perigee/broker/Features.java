@@ -92,7 +92,7 @@ final class Features
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
         final OldRetryDrain drain = new OldRetryDrain(ctx, writer, tables.topics, tables.oldRetries, loader);
         Stream.of(drain, timers, transactions).forEach(writer.waiting()::add);
-        gaps = new ReaderGaps(tables.topics);
+        gaps = new ReaderGaps(tables.groups);
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(new PolicyWithdrawal(ctx, log, writer),
             groups, topics, retries, drain, searches, timers, transactions, snapshotCopies, connections,

@@ -357,6 +357,9 @@ public enum ErrorCode
     /** It holds up the readers of its queue, a search, a delayed message or a transaction. */
     RECORD_AWAITED(2123, "a damaged record waits for an intact copy",
         "Start the replica or restore the file that the broker's log names, or run 'perigee broker give-up NAME'."),
+    /** A reader without an offset would start after them. */
+    START_NEEDS_MASTER(2124, "a queue waits for its master, because this slave lacks its oldest messages",
+        "Start the master. To give those messages up, run 'perigee broker promote NAME --accept-loss'."),
     /** The broker keeps the transaction, and goes on checking it. */
     TRANSACTION_OVERDUE(2130, "a transaction stays open, because no producer has decided it",
         "Start a producer that can decide it, or run 'perigee transactions commit --group GROUP' or its rollback."),

@@ -11,6 +11,8 @@ public final class CommittedOffset
     private final int queueId;
     private int resetEpoch;
     private volatile long currentOffset = Group.NO_OFFSET;
+    private volatile boolean isAfterLoss;
+    private boolean isCommittedAfterLoss;
     private int committedEpoch;
     private long committedOffset = Group.NO_OFFSET;
 
@@ -68,6 +70,23 @@ public final class CommittedOffset
         return resetEpoch;
     }
 
+    /** Whether a member has waited here, because unread messages are lost. Any move ends that. Any thread. */
+    public boolean isAfterLoss()
+    {
+        return isAfterLoss;
+    }
+
+    void markLoss()
+    {
+        isAfterLoss = true;
+    }
+
+    /** The epoch for records and snapshots: its complement after a loss. */
+    int storedEpoch()
+    {
+        return isAfterLoss ? ~resetEpoch : resetEpoch;
+    }
+
     /**
      * Move the current offset. Within an epoch it never decreases, because a member that was disconnected and replaced
      * may still commit an old offset. A reset starts a new epoch and may set any offset.
@@ -84,6 +103,7 @@ public final class CommittedOffset
         }
         resetEpoch = epoch;
         currentOffset = newQueueOffset;
+        isAfterLoss = false;
 
         return true;
     }
@@ -101,14 +121,21 @@ public final class CommittedOffset
         return isMoved;
     }
 
-    /** Apply a committed record. */
-    public void apply(final int epoch, final long newQueueOffset)
+    /** Apply a committed record, which has the {@link #storedEpoch()}. */
+    public void apply(final int storedEpoch, final long newQueueOffset)
     {
+        final int epoch = storedEpoch < 0 ? ~storedEpoch : storedEpoch;
         if (isLater(epoch, newQueueOffset, committedEpoch, committedOffset))
         {
             committedEpoch = epoch;
             committedOffset = newQueueOffset;
+            isCommittedAfterLoss = false;
             moveTo(epoch, newQueueOffset);
+        }
+        if (storedEpoch < 0)
+        {
+            isCommittedAfterLoss |= epoch == committedEpoch && newQueueOffset == committedOffset;
+            isAfterLoss |= epoch == resetEpoch && newQueueOffset == currentOffset;
         }
     }
 
@@ -124,6 +151,7 @@ public final class CommittedOffset
     {
         resetEpoch = committedEpoch;
         currentOffset = committedOffset;
+        isAfterLoss = isCommittedAfterLoss;
         owner = null;
     }
 

@@ -97,7 +97,7 @@ final class GroupRows
             }
             final CommittedOffset offset = group.offsets().get(i);
             rows.putInt(offset.topicId()).putInt(offset.queueId())
-                .putInt(offset.resetEpoch()).putLong(offset.currentOffset());
+                .putInt(offset.storedEpoch()).putLong(offset.currentOffset());
         }
     }
 
@@ -142,7 +142,7 @@ final class GroupRows
             final int queueId = row.getInt();
             final int resetEpoch = row.getInt();
             final long queueOffset = row.getLong();
-            row.check(null != topics.queue(topicId, queueId) && resetEpoch >= 0 && queueOffset >= 0);
+            row.check(null != topics.queue(topicId, queueId) && queueOffset >= 0);
             group.committed(topicId, queueId).apply(resetEpoch, queueOffset);
         }
     }

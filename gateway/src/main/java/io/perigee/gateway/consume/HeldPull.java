@@ -187,9 +187,19 @@ final class HeldPull
         if (hasGroup && !groupQueue.isCurrent())
         {
             await(groupQueue.load());
-            return;
         }
+        else if (hasGroup && groupQueue.waitsAfterLoss(reader, mayNeedAll()))
+        {
+            throw reader.reportWait(key.group(), ErrorCode.WAITS_AFTER_LOSS);
+        }
+        else
+        {
+            readOrMove(hasGroup);
+        }
+    }
 
+    private void readOrMove(final boolean hasGroup)
+    {
         final long resetOffset = hasGroup ? groupQueue.redirect(offset) : GroupOffset.NONE;
         final long movedOffset = resetOffset >= 0 ? resetOffset : reader.movedOffset();
         if (hasGroup && resetOffset < 0 && reader.isCut() && movedOffset < offset)
@@ -212,6 +222,13 @@ final class HeldPull
         {
             deliver();
         }
+    }
+
+    /** Whether the client may be an orderly or lite pull consumer, which would not show a gap to its application. */
+    private boolean mayNeedAll()
+    {
+        return has(LITE) || pulls.locks.isLocked(request.broker(), key.group(), key.queue()) ||
+            client.mayHaveFormerLock(pulls.loop.nowNs());
     }
 
     /** The offset of the pull is not in the queue. */
@@ -238,8 +255,7 @@ final class HeldPull
     private void passRemoved(final boolean hasGroup)
     {
         final boolean isStart = 0 == offset && (!hasGroup || !groupQueue.hasOffset()) && !client.hasPulled();
-        final boolean needsAll = has(LITE) || pulls.locks.isLocked(request.broker(), key.group(), key.queue());
-        final boolean mayNeedAll = (needsAll || client.mayHaveFormerLock(pulls.loop.nowNs())) && !reader.skipsGaps();
+        final boolean mayNeedAll = mayNeedAll() && !reader.skipsGaps();
         if (mayNeedAll && null == groupQueue && !hasSoughtGroup && groups.members(key.group()).isEmpty())
         {
             seekGroup();

@@ -215,7 +215,11 @@ final class QueueLocator
     private void onFound(final QueueSubscription queue, final Answer answer)
     {
         final StartSearch search = searches.get(queue);
-        if (null != search && answer.queueOffset() <= queue.minOffset() && awaitsMaster(answer.queueOffset()))
+        if (startsInShortLog(queue, answer.queueOffset()))
+        {
+            refusals.refuse(queue, ErrorCode.START_NEEDS_MASTER, "");
+        }
+        else if (null != search && answer.queueOffset() <= queue.minOffset() && awaitsMaster(answer.queueOffset()))
         {
             pauseEndNs = nowNs + BUSY_NS;
         }
@@ -288,6 +292,15 @@ final class QueueLocator
     {
         return Connection.MASTER != session.handshake().brokerId() && startOffset > 0 &&
             nowNs - openedNs < MASTER_WAIT_NS;
+    }
+
+    /** Whether a start is the first message of a slave that reports that its master has older ones. */
+    private boolean startsInShortLog(final QueueSubscription queue, final long startOffset)
+    {
+        final boolean isFirst = TopicFilter.EARLIEST == queue.startOffset() || startOffset <= queue.minOffset() &&
+            (TopicFilter.LATEST != queue.startOffset() || searches.containsKey(queue));
+        return isFirst && startOffset > 0 && session.handshake().isLogShort() &&
+            Connection.MASTER != session.handshake().brokerId();
     }
 
     /** The broker has reported where the group is in a queue. */

@@ -249,6 +249,13 @@ public final class SubscriberProxy extends RequestProxy
             .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
     }
 
+    /** Store with the offset of the group that a queue waits after a loss. */
+    public long commitLoss(final GroupMembership membership, final QueueSubscription queue)
+    {
+        return offsetCommit(queue.topic().topicId(), queue.queueId(), membership.groupId(), queue.lease().generation(),
+            QueuePosition.UNKNOWN, 0, queue.resetEpoch(), COMMIT_DURABLE | COMMIT_AFTER_LOSS);
+    }
+
     /**
      * Report why a reader waits at the position of a queue, if there is room.
      *
