@@ -83,6 +83,22 @@ class AwayBrokerCommandSystemTest extends TwoBrokersFixture
     }
 
     @Test
+    void shouldAdmitANewLogUnderTheNameOfARemovedBroker() throws Exception
+    {
+        run(ExitCode.OK, "topics create orders --queues 2");
+        second.terminate();
+        second.awaitExit();
+        run(ExitCode.OK, "cluster remove b2");
+        Files.move(directory.resolve("b2"), directory.resolve("lost"));
+        second = broker("b2");
+        second.awaitLine("ready in ");
+
+        run(ExitCode.OK, "topics create orders --queues 2");
+        Await.until(() -> 1 + 4 == run(ExitCode.OK, "topics describe orders").lines().size());
+        run(ExitCode.OK, "cluster health");
+    }
+
+    @Test
     void shouldNameTheTopicsThatANewLogLacks() throws Exception
     {
         run(ExitCode.OK, "topics create orders --queues 2");
