@@ -116,6 +116,28 @@ class RelayTest extends ClientFixture
     }
 
     @Test
+    void shouldReplayAServiceFromAnArchiveWhoseOwnClockHasStepped()
+    {
+        isArchive = true;
+        final String[] topics = {"orders", "fills", "counter%progress", "counter%snapshots", "counter%ticks"};
+        final Subscription inputs = new Subscription().topic("orders");
+        broker.admin().createTopic("fills", 1);
+        try (ServiceInstance instance = other.addService("counter", inputs.broker("b0"), new CountingService()))
+        {
+            instance.awaitReady(TIMEOUT);
+            start(topics).close();
+            target.restart((ctx) -> ctx.epochClock(() -> simulation.clock("archive").time() + 60_000));
+            assertEquals(1, target.stored("counter%ticks").size());
+            broker.store(0, "a", "wake");
+            passMs(4_000, instance::poll);
+        }
+        start(topics).close();
+
+        assertEquals(new ServiceReplay(2, 2, null),
+            ServiceReplay.ofArchive(other, "counter", inputs.broker("b1"), new CountingService()));
+    }
+
+    @Test
     void shouldLetTheStandbyTakeOverOnlyFromASilentInstance()
     {
         final Relay first = start("orders");
