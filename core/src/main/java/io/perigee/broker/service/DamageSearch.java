@@ -1,5 +1,6 @@
 package io.perigee.broker.service;
 
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.RecordLayout;
@@ -17,6 +18,7 @@ final class DamageSearch
 
     private final CommitLog log;
     private final LogReader reader;
+    private final int segmentLength;
     private final long endPosition;
     private boolean isInDamage;
 
@@ -25,6 +27,7 @@ final class DamageSearch
         this.log = log;
         this.reader = reader;
         this.endPosition = endPosition;
+        segmentLength = log.context().get(JournalContext.SEGMENT_LENGTH);
         position = reader.startAround(Math.max(startPosition, log.minPosition()));
     }
 
@@ -48,8 +51,7 @@ final class DamageSearch
             lastPosition = LogReader.DAMAGED == length ? position : lastPosition;
         }
         isInDamage = length <= 0;
-        position = RecordLayout.nextPosition(
-            position + (isInDamage ? RecordLayout.ALIGNMENT : length), log.segments().segmentLength());
+        position = RecordLayout.nextPosition(position + (isInDamage ? RecordLayout.ALIGNMENT : length), segmentLength);
 
         return true;
     }
