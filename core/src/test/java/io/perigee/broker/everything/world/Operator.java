@@ -48,7 +48,7 @@ public final class Operator
         {
             if (admin.listTopics().stream().noneMatch((known) -> topic.equals(known.name())))
             {
-                admin.createTopic(topic, queueCount);
+                admin.forceCreateTopic(topic, queueCount);
             }
             else
             {
