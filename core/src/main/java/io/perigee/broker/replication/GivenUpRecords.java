@@ -17,8 +17,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Keeps the damaged records that an operator has given up, also over a restart, after which indexes meet them again.
- * The file has a row for each segment of each command: first position i64, last position i64. Part of the
- * {@link DamageRepairs}.
+ * The file has rows of first position i64 and last position i64: one for each record, or one for each segment if a
+ * command gives up very many. Part of the {@link DamageRepairs}.
  */
 final class GivenUpRecords
 {
@@ -56,12 +56,12 @@ final class GivenUpRecords
     /** Waits for the disk. If that is full, the records are given up only until the next start. */
     void add(final Collection<Long> positions)
     {
-        final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
+        final int stretchLength = positions.size() <= MAX_ROWS ? 1 : journal.get(JournalContext.SEGMENT_LENGTH);
         final List<Stretch> all = new ArrayList<>(stretches);
-        for (final LongSummaryStatistics segment : positions.stream().collect(Collectors.groupingBy(
-            (position) -> position / segmentLength, Collectors.summarizingLong(Long::longValue))).values())
+        for (final LongSummaryStatistics stretch : positions.stream().collect(Collectors.groupingBy(
+            (position) -> position / stretchLength, Collectors.summarizingLong(Long::longValue))).values())
         {
-            all.add(new Stretch(segment.getMin(), segment.getMax()));
+            all.add(new Stretch(stretch.getMin(), stretch.getMax()));
         }
         stretches = all;
 

@@ -58,6 +58,12 @@ class AwaitedRecordTest extends WaitingFixture
         expect("next");
         awaitWait();
         assertEquals(List.of(), errors);
+        if (isRaft)
+        {
+            // A member gives up only the records that it has met, and any member may lead after the next start.
+            restartWithout(DirectoryLayout.TIMERS);
+            set.pass(5 * SECOND_NS);
+        }
 
         giveUp();
         assertTrue(errors.toString().contains("lost: the record at position " + position), errors::toString);

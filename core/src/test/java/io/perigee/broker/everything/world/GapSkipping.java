@@ -5,6 +5,7 @@ import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Reading;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.BrokerSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.client.Admin;
 import io.perigee.protocol.ErrorCode;
@@ -25,11 +26,15 @@ public final class GapSkipping
     private static final long LISTING_NS = MILLISECONDS.toNanos(1_200);
     /** It lists it for so long after its end. */
     private static final long STALE_NS = SECONDS.toNanos(6);
+    /** A replica that has returned answers all open repairs within this time. */
+    private static final long REPAIR_NS = SECONDS.toNanos(3);
     private static final int MAX_LAST_RUNS = 30;
 
     private final World world;
     private final Map<String, Long> endedNs = new HashMap<>();
     private int skipCount;
+    /** When a replica may last have been absent. */
+    private long incompleteNs;
 
     public GapSkipping(final World world)
     {
@@ -51,7 +56,10 @@ public final class GapSkipping
     /** As {@code broker give-up} does, but never while a replica that may have a record is absent. */
     private void giveUpDamage()
     {
-        if (world.cluster.set.replicas.stream().allMatch(SimulatedReplica::isReady))
+        final boolean areAllThere = world.isHealed &&
+            world.cluster.set.replicas.stream().allMatch(SimulatedReplica::isReady);
+        incompleteNs = areAllThere ? incompleteNs : world.simulation.nowNs();
+        if (world.cluster.set instanceof BrokerSet || world.simulation.nowNs() - incompleteNs >= REPAIR_NS)
         {
             world.cluster.set.replicas.stream()
                 .filter((replica) -> !replica.lostPositions.isEmpty() && replica.context().replica().awaitsRepair)
