@@ -50,6 +50,16 @@ class EverythingSimulationTest
         assertDoesNotThrow(new EverythingRun(Plan.draw(seed, List.of(), false), null)::run);
     }
 
+    /** Later timers overtake a lost one until it is given up, and retention then wants their segments. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 7})
+    void shouldNotMoveTimersThatHaveOvertaken(final long seed)
+    {
+        final Plan plan = Plan.draw(seed, Plan.parse("ONE_BROKER,DELAY,DAMAGE,RETENTION,CRASH"), true);
+
+        assertDoesNotThrow(new EverythingRun(plan, null)::run);
+    }
+
     /** A full disk removes the messages after the start from a follower, at which the new consumer searches. */
     @Test
     void shouldNotSearchForAStartAtAFollowerThatHasRemovedIt()
