@@ -357,7 +357,7 @@ public enum ErrorCode
     /** It holds up the readers of its queue, a search, a delayed message or a transaction. */
     RECORD_AWAITED(2123, "a damaged record waits for an intact copy",
         "Start the replica or restore the file that the broker's log names, or run 'perigee broker give-up NAME'."),
-    /** A reader without an offset would start after them. */
+    /** A reader without an offset would start after the oldest messages of its queue. */
     START_NEEDS_MASTER(2124, "a queue waits for its master, because this slave lacks its oldest messages",
         "Start the master. To give those messages up, run 'perigee broker promote NAME --accept-loss'."),
     /** The broker keeps the transaction, and goes on checking it. */
