@@ -50,6 +50,8 @@ groups:
           or ((perigee_service_instances or perigee_service_snapshot_expired) unless (perigee_service_instances
             and perigee_service_snapshot_expired and perigee_service_snapshot_age_seconds))
           or (perigee_gateway_brokers > 0 unless on (instance) perigee_gateway_stale)
+          or (perigee_gateway_stale unless perigee_gateway_oneway_waiting)
+          or (perigee_gateway_brokers unless on (instance) perigee_gateway_oneway_refused_total)
           or (perigee_relay_active unless (perigee_relay_lag_seconds and perigee_relay_retention_left_seconds))
         for: 5m
         labels: {severity: warning}

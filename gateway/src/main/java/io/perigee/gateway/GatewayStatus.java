@@ -50,9 +50,11 @@ public record GatewayStatus(
         final List<Group> consumers = new ArrayList<>();
         final Map<String, Boolean> isStale = new TreeMap<>();
         final Map<String, Boolean> isAway = new TreeMap<>();
+        final Map<String, Integer> oneWayWaiting = features.producing.heldCounts();
         for (final Broker broker : cluster.brokers())
         {
             isAway.put(broker.name(), broker.isAbsent());
+            oneWayWaiting.putIfAbsent(broker.name(), 0);
             isStale.put(broker.name(), ErrorCode.OK != features.consuming.at(broker).session().source().fault());
             clients.producerGroups(broker).forEach(
                 (name) -> producers.add(new Group(broker.name(), name, clients.producers(broker, name).size())));
@@ -62,6 +64,6 @@ public record GatewayStatus(
         final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
             brokerCount, server.connectionCount(), features.requests.requestCount(), features.requests.oneWayRefusals(),
-            features.producing.heldCounts(), producers, consumers, isStale, isAway);
+            oneWayWaiting, producers, consumers, isStale, isAway);
     }
 }

@@ -132,6 +132,14 @@ class AlertsSystemTest
         cases.add("a broker is away", healthy, healthy.with("perigee_nameserver_away_brokers", (value) -> 1),
             "BrokerAway");
         cases.add("a reader waits", healthy, healthy.with("perigee_reader_waiting", (value) -> 1), "ReaderWaiting");
+        cases.add("a record is awaited", healthy, healthy.with("perigee_record_awaited", (value) -> 1),
+            "RecordAwaited");
+        cases.add("a service holds the log", healthy, healthy.with("perigee_log_held_by_service", (value) -> 1),
+            "LogHeldByService");
+        cases.add("one-way sends wait", healthy, healthy.with("perigee_gateway_oneway_waiting", (value) -> 1),
+            "GatewayOneWayWaiting");
+        cases.add("one-way sends are lost", healthy,
+            healthy.with("perigee_gateway_oneway_refused_total", (value) -> 1), "GatewayOneWayLost");
         cases.add("a group skips", healthy, healthy.and(new Scrape(Map.of("perigee_reader_skipped_messages_total" +
             "{job=\"perigee\",instance=\"broker\",group=\"risk\"}", 3.0))), "MessagesSkipped");
         cases.addMissingFigures(healthy);
