@@ -89,7 +89,8 @@ final class BrokerPromises
     {
         if (ErrorCode.OK.status() == reply.status())
         {
-            if (isSync)
+            // The id 0 says that the broker has no such group.
+            if (isSync && 0 != reply.groupId())
             {
                 check(broker.durableLog().hasGroup(reply.groupId()), "group " + reply.groupId());
             }
