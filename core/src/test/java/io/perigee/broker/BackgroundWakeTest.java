@@ -81,15 +81,20 @@ class BackgroundWakeTest
     }
 
     @Test
-    void shouldWakeHousekeepingForTheRecallOfADelayedMessage()
+    void shouldWakeHousekeepingForTheRecallOfAMovedMessage()
     {
         client.sendDelayed(1, "later", Delay.AFTER, TimeUnit.HOURS.toMillis(1));
         final SendAckDecoder.ResultsDecoder ack =
             new SendAckDecoder().wrapAndApplyHeader(client.reply(), 0, client.replyHeader()).results().next();
         final long dueTime = ack.queueOffset();
         final long position = ack.position();
-        fixture.stop();
-        fixture.start();
+        while (fixture.broker().log().minPosition() <= position)
+        {
+            assertTrue(fixture.positions().append().get() < 100 * BrokerFixture.SEGMENT_LENGTH, "is never moved");
+            send();
+            fixture.broker().log().retention().trim(fixture.positions().append().get());
+            fixture.pass(TimeUnit.MILLISECONDS.toNanos(100));
+        }
 
         final TestClient recaller = connect(Lane.REQUEST);
         recaller.recall(0, dueTime, position);

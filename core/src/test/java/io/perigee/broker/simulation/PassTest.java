@@ -359,9 +359,12 @@ class PassTest extends SubscriberCluster
         final Quotas quotas = new Quotas(Quotas.UNSET, Quotas.MIN_BYTES_PER_SECOND, Quotas.UNSET);
         node.administer((admin) -> admin.applyPolicy(TestIdentities.policy("read:" + TOPIC, quotas)));
 
+        // The pause follows a frame, and the first long frame comes within this time.
+        flow(70, 8, (i) -> own(i % QUEUES, i + "x".repeat(100)));
+        final int receivedCount = received.size();
         flow(20, 8, (i) -> own(i % QUEUES, i + "x".repeat(100)));
 
-        assertTrue(sent.size() - received.size() > 80, "left: " + (sent.size() - received.size()));
+        assertEquals(receivedCount, received.size());
         assertReceived(sent);
     }
 
