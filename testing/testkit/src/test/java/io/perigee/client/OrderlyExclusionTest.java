@@ -73,6 +73,10 @@ class OrderlyExclusionTest extends ConsumerFixture
     @Test
     void shouldKeepItInARecreatedTopicForLongerThanALease() throws Exception
     {
+        // By default the group would wait for the unread messages of the deleted topic.
+        System.setProperty("perigee.client.gaps", "skip");
+        shutdowns.add(() -> System.clearProperty("perigee.client.gaps"));
+
         duringASlowCall(() ->
         {
             recreate(2);
