@@ -94,7 +94,7 @@ public interface TransactionPublisher extends AutoCloseable
 
     /**
      * Wait for the answers as {@link Publisher#close()} does, and end the sessions. The handler still decides the
-     * transactions that are prepared meanwhile. Calling it again has no effect. A handler must not call it.
+     * transactions that are prepared during that wait. A second call has no effect. A handler must not call it.
      *
      * @throws PerigeeException if a commit or rollback has failed, and neither {@link TransactionHandler#onEnded} nor
      *                          {@link #awaitAnswers} has reported that.
