@@ -506,7 +506,7 @@
     <field name="status" id="8" type="int32"/>
     <field name="isUndated" id="9" type="int32" description="1: the start precedes a time that the broker has not measured, so it may have any age"/>
     <field name="steps" id="10" type="clockSteps" description="Where store times may have advanced by more than the elapsed time"/>
-    <field name="offsetsAgeMs" id="11" type="int64" description="Since the group's first offset in the topic; 0 without one; the largest number if that offset came from a snapshot"/>
+    <field name="offsetsAgeMs" id="11" type="int64" description="Since the group's first offset or start in the topic; 0 without either; the largest number if one of them came from a snapshot"/>
     <field name="removedUntilMs" id="12" type="int64" description="Retention has removed no message with a later store time; 0 if it has removed none"/>
   </sbe:message>
 

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether the removed messages of a queue without an offset are a gap. They are if the group already had an
- * offset in the topic, at any broker, when the last removed record was stored. So a new group has no gap, even if its
- * members reach the brokers at different times.
+ * offset or a start in the topic, at any broker, when the last removed record was stored. So a new group has no gap,
+ * even if its members reach the brokers at different times.
  */
 final class MissedStarts
 {
