@@ -80,7 +80,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         this.log = log;
         this.sources = sources;
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
-        givenUp = new GivenUpRecords(ctx.journal());
+        givenUp = new GivenUpRecords(ctx.journal(), log);
         checkedNs = ctx.nanoClock().nanoTime();
     }
 

@@ -1,24 +1,28 @@
 package io.perigee.broker.replication;
 
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.TwoSlotFile;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.LongSummaryStatistics;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Keeps the damaged records that an operator has given up, also over a restart, after which indexes meet them again.
- * The file has rows of first position i64 and last position i64: one for each record, or one for each segment if a
- * command gives up very many. Part of the {@link DamageRepairs}.
+ * The file has rows of first position i64 and last position i64 of stretches that have no valid record. Stretches that
+ * do not fit the file, the oldest first, are awaited again after a restart. Part of the {@link DamageRepairs}.
  */
 final class GivenUpRecords
 {
@@ -29,17 +33,16 @@ final class GivenUpRecords
     private static final int MAX_ROWS = TwoSlotFile.MAX_PAYLOAD_LENGTH / ROW_LENGTH;
 
     private final JournalContext journal;
+    private final CommitLog log;
     private final Path path;
-    private volatile List<Stretch> stretches = List.of();
-
-    private record Stretch(long firstPosition, long lastPosition)
-    {
-    }
+    /** The last position by the first. The map is replaced, and never changed. */
+    private volatile NavigableMap<Long, Long> stretches = new TreeMap<>();
 
     /** Waits for the disk. Without a valid file, the records are awaited again. */
-    GivenUpRecords(final JournalContext journal)
+    GivenUpRecords(final JournalContext journal, final CommitLog log)
     {
         this.journal = journal;
+        this.log = log;
         path = journal.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ASIDE).resolve(FILE_NAME);
         if (journal.storageIo().exists(path))
         {
@@ -50,24 +53,33 @@ final class GivenUpRecords
     /** Any agent. */
     boolean contains(final long position)
     {
-        return stretches.stream().anyMatch((each) -> each.firstPosition <= position && position <= each.lastPosition);
+        final Map.Entry<Long, Long> stretch = stretches.floorEntry(position);
+        return null != stretch && position <= stretch.getValue();
     }
 
     /** Waits for the disk. If that is full, the records are given up only until the next start. */
     void add(final Collection<Long> positions)
     {
-        final int stretchLength = positions.size() <= MAX_ROWS ? 1 : journal.get(JournalContext.SEGMENT_LENGTH);
-        final List<Stretch> all = new ArrayList<>(stretches);
-        for (final LongSummaryStatistics stretch : positions.stream().collect(Collectors.groupingBy(
-            (position) -> position / stretchLength, Collectors.summarizingLong(Long::longValue))).values())
+        final NavigableMap<Long, Long> all = new TreeMap<>(stretches);
+        final NavigableSet<Long> added = new TreeSet<>(positions);
+        added.removeIf(this::contains);
+        try (LogReader reader = log.newReader())
         {
-            all.add(new Stretch(stretch.getMin(), stretch.getMax()));
+            while (!added.isEmpty())
+            {
+                final long last = added.last();
+                final NavigableSet<Long> adjacent = added.tailSet(Math.min(last, reader.startAround(last)), true);
+                all.subMap(adjacent.first(), last).clear();
+                all.put(adjacent.first(), last);
+                adjacent.clear();
+            }
         }
+        all.values().removeIf((last) -> last < log.minPosition());
         stretches = all;
 
         try
         {
-            write(all.subList(Math.max(0, all.size() - MAX_ROWS), all.size()));
+            write(all.entrySet().stream().skip(Math.max(0, all.size() - MAX_ROWS)).toList());
         }
         catch (final JournalException ex)
         {
@@ -82,23 +94,23 @@ final class GivenUpRecords
     {
         try (TwoSlotFile file = TwoSlotFile.openForReading(journal.storageIo(), path, MAGIC))
         {
-            final List<Stretch> stored = new ArrayList<>();
+            final NavigableMap<Long, Long> stored = new TreeMap<>();
             for (int row = 0; FILE_VERSION == file.version() && row < file.payloadLength(); row += ROW_LENGTH)
             {
-                stored.add(new Stretch(file.payload().getLong(row, LITTLE_ENDIAN),
-                    file.payload().getLong(row + Long.BYTES, LITTLE_ENDIAN)));
+                stored.put(file.payload().getLong(row, LITTLE_ENDIAN),
+                    file.payload().getLong(row + Long.BYTES, LITTLE_ENDIAN));
             }
             stretches = stored;
         }
     }
 
-    private void write(final List<Stretch> latest)
+    private void write(final List<Map.Entry<Long, Long>> latest)
     {
         final UnsafeBuffer rows = new UnsafeBuffer(new byte[latest.size() * ROW_LENGTH]);
         for (int i = 0; i < latest.size(); i++)
         {
-            rows.putLong(i * ROW_LENGTH, latest.get(i).firstPosition, LITTLE_ENDIAN);
-            rows.putLong(i * ROW_LENGTH + Long.BYTES, latest.get(i).lastPosition, LITTLE_ENDIAN);
+            rows.putLong(i * ROW_LENGTH, latest.get(i).getKey(), LITTLE_ENDIAN);
+            rows.putLong(i * ROW_LENGTH + Long.BYTES, latest.get(i).getValue(), LITTLE_ENDIAN);
         }
 
         journal.storageIo().createDirectories(path.getParent(), true);

@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.client.PerigeeException;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -11,8 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -71,6 +74,28 @@ class AwaitedRecordTest extends WaitingFixture
         send("last", 100);
         expect("next", "last");
         assertNoWait();
+    }
+
+    @Test
+    void shouldAwaitLaterDamageBetweenManyRecordsThatWereGivenUp()
+    {
+        start(false);
+        final List<Long> lost = new ArrayList<>(List.of(send("lost", 30_000)));
+        final long between = send("between", 90_000);
+        IntStream.range(0, 300).forEach((i) -> lost.add(send("lost", 30_000)));
+        send("next", 30_100);
+        fill(3);
+        lost.forEach((position) -> flipEverywhere(position + 97));
+        set.replicas.forEach((replica) -> lost.forEach(LogAccess.of(replica.broker()).repairs()::awaitRestore));
+        giveUp();
+        set.pass(30 * SECOND_NS);
+        expect("next");
+
+        flipEverywhere(between + 97);
+        set.pass(60 * SECOND_NS);
+        assertEquals(List.of(Obstacle.REPAIRING), client.admin().describeReplica().obstacles());
+        flipEverywhere(between + 97);
+        expect("next", "between");
     }
 
     /** One bit separates the type of a timer from that of a message. */
