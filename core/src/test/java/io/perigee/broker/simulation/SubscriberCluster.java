@@ -50,15 +50,11 @@ abstract class SubscriberCluster
 
     final Simulation simulation = new Simulation(1);
     final SimulatedNetwork network = new SimulatedNetwork(simulation, ReplicationFixture.CALM.network());
+    final List<SimulatedNameServer> nameServers = SimulatedNameServer.launchAll(simulation, network);
     /** Bodies that the members have got. */
     final List<String> received = new ArrayList<>();
     Consumer<BrokerContext> settings = (ctx) -> {};
     private int hostCount;
-
-    SubscriberCluster()
-    {
-        SimulatedNameServer.launchAll(simulation, network);
-    }
 
     void passMs(final long durationMs)
     {

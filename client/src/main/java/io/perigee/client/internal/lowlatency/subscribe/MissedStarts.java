@@ -9,7 +9,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.start.StartReading;
 import io.perigee.client.internal.shared.start.TopicStart;
-import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.CloseHelper;
 
 import java.util.HashMap;
@@ -35,6 +35,7 @@ final class MissedStarts
     private final Map<TopicSubscription, StartReading> ownReadings = new HashMap<>();
     private final Map<String, TopicStart> otherReadings = new LinkedHashMap<>();
     private final ClientContext context;
+    private final BrokerSession session;
     private final SubscriberProxy requests;
     private final Subscription subscription;
     private final BoundCalls<TopicSubscription> reads;
@@ -49,6 +50,7 @@ final class MissedStarts
         final Subscription subscription)
     {
         this.context = context;
+        this.session = connection.session();
         this.requests = requests;
         this.subscription = subscription;
         this.reads = connection.calls().bind(this::onAnswer);
@@ -128,6 +130,11 @@ final class MissedStarts
     /** The pull reports a topic that is denied or deleted. */
     private void onAnswer(final TopicSubscription topic, final Answer answer)
     {
-        ownReadings.put(topic, ErrorCode.OK == answer.status() ? StartReading.of(answer.start()) : StartReading.NONE);
+        switch (answer.status())
+        {
+            case OK -> ownReadings.put(topic, StartReading.of(answer.start()));
+            case ACCESS_DENIED, TOPIC_NOT_FOUND -> ownReadings.put(topic, StartReading.NONE);
+            default -> session.end(answer.status(), "the start in " + topic.name());
+        }
     }
 }

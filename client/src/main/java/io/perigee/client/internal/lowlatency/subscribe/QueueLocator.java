@@ -265,9 +265,14 @@ final class QueueLocator
         else if (MissedStarts.Result.AWAITS_OTHER_BROKER == result && hasWaitedLong(queue))
         {
             final String silent = missed.silentBroker(queue.topic());
-            if (null == silent || gaps.skips(queue, Gap.RETENTION))
+            if (gaps.skips(queue, Gap.RETENTION))
             {
                 onStartOffset(queue, found.queueOffset, false);
+            }
+            else if (null == silent)
+            {
+                refusals.refuse(queue, ErrorCode.ROUTE_INCOMPLETE, "another broker may have earlier offsets of the " +
+                    "group; check the NameServers, or choose the start here with 'perigee groups reset-offset'");
             }
             else
             {
@@ -323,7 +328,8 @@ final class QueueLocator
     {
         unchecked.remove(queue);
         awaitingNs.remove(queue);
-        if (ErrorCode.BROKER_AWAY == queue.refusal() && !queue.isLocationDue())
+        if ((ErrorCode.BROKER_AWAY == queue.refusal() || ErrorCode.ROUTE_INCOMPLETE == queue.refusal()) &&
+            !queue.isLocationDue())
         {
             queue.clearRefusal();
         }
