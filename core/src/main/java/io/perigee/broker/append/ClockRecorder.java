@@ -50,12 +50,13 @@ public final class ClockRecorder
         final long newSkewMs = readSkewMs();
         writer.readClock();
         final long stepMs = stepMs(newSkewMs);
-        final ClockSteps newSteps = stepsAt(newSkewMs);
-        if (writer.appendTerm(body, newSkewMs | (isAfterGap(newSkewMs) ? ClockTable.AFTER_GAP : 0), stepMs) < 0)
+        final boolean isAfterGap = isAfterGap(newSkewMs);
+        final ClockSteps earlier = recordedSteps();
+        if (writer.appendTerm(body, newSkewMs | (isAfterGap ? ClockTable.AFTER_GAP : 0), stepMs) < 0)
         {
             return false;
         }
-        steps = newSteps;
+        steps = withStep(earlier, stepMs, isAfterGap);
         skewMs = newSkewMs;
 
         return true;
@@ -69,7 +70,8 @@ public final class ClockRecorder
     /** All steps up to now, also one that has no record yet. */
     public ClockSteps steps()
     {
-        return stepsAt(readSkewMs());
+        final long newSkewMs = readSkewMs();
+        return withStep(recordedSteps(), stepMs(newSkewMs), isAfterGap(newSkewMs));
     }
 
     /** The part of these steps back that the tables have not applied yet. */
@@ -78,12 +80,18 @@ public final class ClockRecorder
         return current.backMs() - table.steps().backMs();
     }
 
-    private ClockSteps stepsAt(final long newSkewMs)
+    private ClockSteps recordedSteps()
+    {
+        return null == steps ? table.steps() : steps;
+    }
+
+    /** Allocates. */
+    private ClockSteps withStep(final ClockSteps earlier, final long stepMs, final boolean isAfterGap)
     {
         final long nowMs = writer.storeTimestampMs();
-        final ClockSteps all = (null == steps ? table.steps() : steps).with(nowMs, stepMs(newSkewMs));
+        final ClockSteps all = earlier.with(nowMs, stepMs);
 
-        return isAfterGap(newSkewMs) ? all.withGap(nowMs) : all;
+        return isAfterGap ? all.withGap(nowMs) : all;
     }
 
     private boolean isAfterGap(final long newSkewMs)

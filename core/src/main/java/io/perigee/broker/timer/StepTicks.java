@@ -21,6 +21,9 @@ final class StepTicks
     private final RecordWriter writer;
     private final TopicTable topics;
     private final TimerClock clock;
+    /** Kept until the topics change, because a full disk repeats the append in each duty cycle. */
+    private List<Topic> tickTopics = List.of();
+    private long topicsVersion = -1;
 
     StepTicks(final RecordWriter writer, final TopicTable topics, final TimerClock clock)
     {
@@ -72,7 +75,14 @@ final class StepTicks
 
     private List<Topic> tickTopics()
     {
-        return topics.all().stream().map((topic) -> ServiceNames.ofTopic(topic.name(), topic.storedQueueCount()))
-            .filter(Objects::nonNull).map((names) -> topics.byName(names.ticks())).filter(Objects::nonNull).toList();
+        if (topics.version() != topicsVersion)
+        {
+            topicsVersion = topics.version();
+            tickTopics = topics.all().stream()
+                .map((topic) -> ServiceNames.ofTopic(topic.name(), topic.storedQueueCount())).filter(Objects::nonNull)
+                .map((names) -> topics.byName(names.ticks())).filter(Objects::nonNull).toList();
+        }
+
+        return tickTopics;
     }
 }
