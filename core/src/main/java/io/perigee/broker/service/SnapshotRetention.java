@@ -17,6 +17,7 @@ import io.perigee.protocol.access.SystemTopics;
 import io.perigee.transport.TransportException;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,8 @@ public final class SnapshotRetention implements Duty
     private KeptSnapshot oldest;
     /** Null unless an operator has asked for a skip. */
     private KeptSnapshot skipping;
+    /** For each skip that has stalled, the end of the manifests by the id of their topic. A new request raises it. */
+    private final Map<Integer, Long> stalledSkips = new HashMap<>();
     /** Of the last search: the version of the topics, each queue of manifests, and the sum of their ends. */
     private long topicsVersion = -1;
     private final List<ConsumeQueue> manifestQueues = new ArrayList<>();
@@ -156,27 +159,44 @@ public final class SnapshotRetention implements Duty
             ": service '" + service + "', " + obstacle + ". " + code.hint().replace("SERVICE", service)));
     }
 
+    /** A skip that has stalled yields only to one that has not, because each beginning copies the chunks again. */
     private void beginSkip(final long nowNs)
     {
-        if (!appender.isLeading() || null != move && move.snapshot.mustSkip())
+        final boolean isSkipping = null != move && move.snapshot.mustSkip();
+        if (!appender.isLeading() || isSkipping && !hasStalled(move.snapshot))
         {
             return;
         }
 
+        if (isSearchOutdated() || null != skipping && !isSkipping)
+        {
+            search();
+        }
+        if (null != skipping && isSearchComplete && !(isSkipping && hasStalled(skipping)))
+        {
+            endMove();
+            begin(skipping, nowNs);
+        }
+        else if (null == skipping && isSearchComplete)
+        {
+            stalledSkips.clear();
+        }
+    }
+
+    private boolean isSearchOutdated()
+    {
         long count = 0;
         for (int i = 0; i < manifestQueues.size(); i++)
         {
             count += manifestQueues.get(i).maxOffset();
         }
-        if (count != manifestCount || topics.version() != topicsVersion || null != skipping || !isSearchComplete)
-        {
-            search();
-        }
-        if (null != skipping && isSearchComplete)
-        {
-            endMove();
-            begin(skipping, nowNs);
-        }
+
+        return count != manifestCount || topics.version() != topicsVersion || !isSearchComplete;
+    }
+
+    private boolean hasStalled(final KeptSnapshot kept)
+    {
+        return stalledSkips.getOrDefault(kept.progress().id(), -1L) == kept.manifestEnd();
     }
 
     private void beginMove(final long nowNs)
@@ -245,6 +265,7 @@ public final class SnapshotRetention implements Duty
             isMoveStalled = true;
             reportNs = nowNs + REPORT_INTERVAL_NS;
             report(move.snapshot.names().service(), move.obstacle());
+            stalledSkips.put(move.snapshot.progress().id(), move.snapshot.manifestEnd());
         }
 
         return workCount;
@@ -278,7 +299,7 @@ public final class SnapshotRetention implements Duty
                 null == chunks ? null : newestSnapshot(names, topic, chunks, byName.get(names.ticks()));
             if (null != kept)
             {
-                skipping = kept.mustSkip() ? kept : skipping;
+                skipping = kept.mustSkip() && (null == skipping || hasStalled(skipping)) ? kept : skipping;
                 lengthBytes += kept.manifest().length();
                 oldest = null == oldest || kept.position() < oldest.position() ? kept : oldest;
             }

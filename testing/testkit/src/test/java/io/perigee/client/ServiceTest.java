@@ -485,6 +485,30 @@ class ServiceTest extends ClientFixture
     }
 
     @Test
+    void shouldSkipForOneServiceWhileTheSkipOfAnotherStalls()
+    {
+        runAndApply(new CountingService(), "a").close();
+        try (ServiceInstance second = client.addService("second", inputs(), new CountingService()))
+        {
+            await(() -> second.poll() >= 0 && second.position() > 0 && second.isConfirmed());
+        }
+        final List<StoredMessage> chunks = broker.stored(NAMES.snapshots());
+        broker.restart((ctx) -> ctx.errorHandler((error) -> {}));
+        damage(chunks.get(chunks.size() - 1).record().position());
+        broker.store(NAMES.progress(), message(ServiceNames.MANIFEST_QUEUE, ServiceNames.SKIP_REQUEST));
+        passMs(11_000);
+        assertEquals(List.of(Obstacle.HELD_BY_SERVICE), broker.admin().describeReplica().obstacles());
+
+        final long end = broker.admin().queueOffsets("second%progress", ServiceNames.MANIFEST_QUEUE).maxOffset();
+        broker.store("second%progress", message(ServiceNames.MANIFEST_QUEUE, ServiceNames.SKIP_REQUEST));
+        passMs(2_000);
+        assertEquals(end + 2, broker.admin().queueOffsets("second%progress", ServiceNames.MANIFEST_QUEUE).maxOffset());
+
+        passMs(11_000);
+        assertEquals(List.of(Obstacle.HELD_BY_SERVICE), broker.admin().describeReplica().obstacles());
+    }
+
+    @Test
     void shouldCopyALargeSnapshotOnceWhileRetentionRemovesOlderSegments()
     {
         // The move is due at half of the disk, when retention is still removing the log before the snapshot.
