@@ -69,6 +69,12 @@ public enum Obstacle
         return DRAINED != this;
     }
 
+    /** Whether a broker with this obstacle still counts as ready. */
+    public boolean leavesReady()
+    {
+        return REPAIRING == this || SHORT_LOG == this || HELD_BY_SERVICE == this;
+    }
+
     /** For the cell of a table. */
     public String label()
     {

@@ -515,7 +515,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     /** Why the broker refuses sends now. Any thread. */
     public List<Obstacle> obstacles()
     {
-        return Obstacle.of(replica.obstacles);
+        return Obstacle.of(replica.reportedObstacles()).stream().filter((each) -> !each.leavesReady()).toList();
     }
 
     /** By default that of the process; without threads that of two cores, so that a simulation repeats anywhere. */

@@ -99,7 +99,7 @@ public final class ReplicaState
         return ReplicaRole.MASTER != role;
     }
 
-    /** For operators. An open repair, a short log and a held log do not make the broker unready. */
+    /** The {@link #obstacles} and those that other agents report. */
     public int reportedObstacles()
     {
         return obstacles | Obstacle.REPAIRING.bit(awaitsRepair) | Obstacle.SHORT_LOG.bit(isLogShort) |

@@ -66,8 +66,7 @@ public final class BrokerStatus
         status.put("getMessageEntireTimeMax", Admin.UNKNOWN);
         status.put("brokerVersion", Command.VERSION);
         status.put("brokerVersionDesc", "V5_3_3");
-        status.put("brokerActive",
-            List.of(Obstacle.REPAIRING, Obstacle.SHORT_LOG, Obstacle.HELD_BY_SERVICE).containsAll(replica.obstacles()));
+        status.put("brokerActive", replica.obstacles().stream().allMatch(Obstacle::leavesReady));
         status.put("commitLogMaxOffset", replica.appendPosition());
         status.put("dispatchBehindBytes", replica.appendPosition() - replica.dispatchPosition());
         status.put("remainHowManyDataToFlush", replica.appendPosition() - replica.durablePosition() + " B");
