@@ -29,12 +29,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 
+import static io.perigee.client.internal.lowlatency.admin.TransactionCalls.MAX_ENDS_IN_FLIGHT;
+
 /** {@code perigee transactions}: lists open transactions; its verbs show one, or end one or those of a group. */
 @Command(name = "transactions", description = "List open transactions, show the message of one, or end it.")
 final class TransactionsCommand implements Callable<Integer>
 {
     private static final String ID = "Id of the transaction, as the list has it.";
-    private static final int ENDS_PER_STEP = 128;
 
     static final class ListOptions
     {
@@ -190,11 +191,11 @@ final class TransactionsCommand implements Callable<Integer>
         final List<TransactionInfo> all = admin.listTransactions(group, Integer.MAX_VALUE);
         final List<Long> old =
             all.stream().filter((open) -> open.ageMs() >= minAge.toMillis()).map(TransactionInfo::id).toList();
-        for (int first = 0; first < old.size(); first += ENDS_PER_STEP)
+        for (int first = 0; first < old.size(); first += MAX_ENDS_IN_FLIGHT)
         {
             final int ended = first;
             progress.printIfDue(() -> "broker " + broker + ": ended " + ended + " of " + old.size() + " transactions");
-            admin.endTransactions(old.subList(first, Math.min(old.size(), first + ENDS_PER_STEP)), isCommit);
+            admin.endTransactions(old.subList(first, Math.min(old.size(), first + MAX_ENDS_IN_FLIGHT)), isCommit);
         }
 
         return new Counts(old.size(), all.size() - old.size());

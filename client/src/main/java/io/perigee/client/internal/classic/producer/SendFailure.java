@@ -45,7 +45,7 @@ final class SendFailure
         {
             return causedBy(code, new MQClientException(responseCode, describe(code)));
         }
-        final String text = code.sentence() + ". " + code.hint(brokerName) + " (" + code.label() + ")";
+        final String text = describe(code, brokerName);
         return causedBy(code, new MQBrokerException(responseCode, text, brokerName.isEmpty() ? null : brokerName));
     }
 
@@ -175,7 +175,12 @@ final class SendFailure
 
     static String describe(final ErrorCode code)
     {
-        return code.withHint(code.sentence()) + " (" + code.label() + ")";
+        return describe(code, "");
+    }
+
+    private static String describe(final ErrorCode code, final String brokerName)
+    {
+        return code.sentence() + ". " + code.hint(brokerName) + " (" + code.label() + ")";
     }
 
     /** {@link MQClientException#isTemporary} finds the code among the causes. */

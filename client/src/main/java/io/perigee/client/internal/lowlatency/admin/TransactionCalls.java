@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
 public final class TransactionCalls
 {
     /** A connection writes this many calls at a time, so that those that it repeats stay in their order. */
-    private static final int MAX_ENDS_IN_FLIGHT = 128;
+    public static final int MAX_ENDS_IN_FLIGHT = 128;
 
     // The next position is negative at the end of the list.
     private record Page(List<TransactionInfo> transactions, long nextPosition)
