@@ -152,7 +152,7 @@ public final class Group implements IdMap.Value
         return committedIn(topic).findAny().isPresent();
     }
 
-    /** Those offsets. */
+    /** The offsets that committed records hold in a topic; none if the topic is null. */
     Stream<CommittedOffset> committedIn(final Topic topic)
     {
         if (null == topic)

@@ -10,7 +10,7 @@ import java.io.IOException;
 /**
  * The time and the timers of a service. The time is the highest store time of the inputs, plus an offset that cancels
  * the steps of the broker's clock while a timer waits. Deadlines in the service's own state thus keep their meaning.
- * Only a tick changes the offset, and no tick of version 0.6 does. In a snapshot:
+ * Only a tick sets an offset, and no tick of version 0.6 does. Any input clears it if no timer waits. In a snapshot:
  * <pre>
  *   only after a step: -1 i32, offset i64, key i64 and size i64 of the last step; number of timers i32, each i64
  * </pre>
