@@ -6,6 +6,7 @@ import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -130,6 +131,40 @@ class UnmetQueueTest extends SubscriberCluster
         first.restart();
         if (hasOffsets)
         {
+            assertWaits(added);
+        }
+        else
+        {
+            assertReceived(kept);
+            assertEquals(ErrorCode.OK, member.subscribers.get(0).fault());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForTheWholeRoute(final boolean hasOffsets)
+    {
+        if (hasOffsets)
+        {
+            new Member(() -> subscription("first")).connect(first).stop();
+        }
+        passMs(500);
+        final Node added = new Node("b2");
+        final List<String> kept = removeAndSend(added);
+
+        // The member finds its broker, which answers only after the NameServers have died.
+        added.hangMs(200);
+        final Member member = new Member(() -> subscription("first")).meet(added);
+        passMs(100);
+        nameServers.forEach(SimulatedNameServer::kill);
+        passMs(5_000);
+        assertEquals(List.of(), received);
+        assertEquals(ErrorCode.ROUTE_INCOMPLETE, member.subscribers.get(0).fault());
+
+        nameServers.forEach(SimulatedNameServer::start);
+        if (hasOffsets)
+        {
+            passMs(10_000);
             assertWaits(added);
         }
         else
