@@ -5,13 +5,15 @@ import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.watch.WatchList;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Object2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,19 +24,32 @@ import java.util.Map;
  * <li>Each message confirms or deletes its key.</li>
  * <li>At the end of the snapshot, each unconfirmed key gets a tombstone.</li>
  * </ol>
- * Entries are reused, so messages allocate only while the number of keys grows. Belongs to one thread.
+ * Keys that have left the watch list are dropped whenever the number of keys has doubled. Entries are reused, so
+ * messages allocate only while the number of keys grows. Belongs to one thread.
  */
 public final class HeldKeys
 {
     /** The position of a tombstone that is in no log. */
     private static final long NO_POSITION = -1;
-    private static final int CONFIRMED = -1;
+    private static final int MIN_SWEEP_COUNT = 1024;
 
     private final Map<Key, Key> held = new Object2ObjectHashMap<>();
     private final ArrayDeque<Key> unused = new ArrayDeque<>();
-    private final Int2ObjectHashMap<Queue> queues = new Int2ObjectHashMap<>();
+    /** By the id of a queue. */
+    private final List<Queue> queues = new ArrayList<>();
+    private final UnsafeBuffer keyBuffer = new UnsafeBuffer();
+    private final UnsafeBuffer record = new UnsafeBuffer(new byte[0]);
+    private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final RecordView tombstone = new RecordView();
     private Key probe = new Key();
+    private WatchList<?> watchList;
+    private int sweepCount = MIN_SWEEP_COUNT;
+
+    /** @param list of the subscriber that reads the topic now; null if it reads all keys. */
+    public void watchList(final WatchList<?> list)
+    {
+        watchList = list;
+    }
 
     /**
      * The handler has got a message.
@@ -56,6 +71,10 @@ public final class HeldKeys
 
         if (null == key)
         {
+            if (null != watchList && held.size() >= sweepCount)
+            {
+                dropUnwatched();
+            }
             key = probe;
             key.readTag(message);
             held.put(key, key);
@@ -65,46 +84,46 @@ public final class HeldKeys
         {
             key.readTag(message);
         }
-        key.queueId = message.queueId();
-        key.unconfirmedIn = CONFIRMED;
+        key.moveTo(queue(message.queueId()).confirmed);
     }
 
     /** @param queueCount of the topic. The keys of queues that it has lost are unconfirmed too. */
     public void onSnapshotStart(final int queueId, final int queueCount)
     {
         final Queue queue = queue(queueId);
-        queue.deleted.forEach((key) -> held.putIfAbsent(key, key));
+        for (final Key key : queue.deleted)
+        {
+            if (null == held.putIfAbsent(key, key))
+            {
+                key.moveTo(queue.unconfirmed);
+            }
+        }
         queue.deleted.clear();
         queue.deletedBytes = 0;
-        queue.unconfirmed.clear();
-        for (final Key key : held.values())
+        queue.confirmed.moveAllTo(queue.unconfirmed);
+        for (int lostId = queueCount; lostId < queues.size(); lostId++)
         {
-            if (queueId == key.queueId || key.queueId >= queueCount)
-            {
-                key.unconfirmedIn = queueId;
-                queue.unconfirmed.add(key);
-            }
+            queues.get(lostId).confirmed.moveAllTo(queue.unconfirmed);
+            queues.get(lostId).unconfirmed.moveAllTo(queue.unconfirmed);
         }
     }
 
     /** The tombstone of an unconfirmed key, until {@link #onMessage} gets it; null if the queue has no such key. */
     public RecordView nextTombstone(final int topicId, final int queueId, final long queueOffset, final long timeMs)
     {
-        final ArrayDeque<Key> unconfirmed = queue(queueId).unconfirmed;
-        while (!unconfirmed.isEmpty() && queueId != unconfirmed.peek().unconfirmedIn)
-        {
-            unconfirmed.remove();
-        }
-        if (unconfirmed.isEmpty())
+        final Key key = queue(queueId).unconfirmed.first;
+        if (null == key)
         {
             return null;
         }
 
-        final Key key = unconfirmed.peek();
         final int payloadLength = key.length + key.tagLength;
         final int length = RecordLayout.recordLength(payloadLength);
-        final UnsafeBuffer record = new UnsafeBuffer(new byte[length]);
-        final RecordHeaderEncoder header = new RecordHeaderEncoder();
+        if (length > record.capacity())
+        {
+            record.wrap(new byte[length]);
+        }
+        record.setMemory(0, length, (byte)0);
         record.putBytes(RecordLayout.HEADER_LENGTH, key.bytes, 0, payloadLength);
         header.wrap(record);
         header.moveTo(0, length - RecordLayout.HEADER_LENGTH - payloadLength, 0);
@@ -117,7 +136,7 @@ public final class HeldKeys
     private void delete(final Key key, final RecordView message, final long keptBytes)
     {
         held.remove(key);
-        key.unconfirmedIn = CONFIRMED;
+        key.moveTo(null);
         if (keptBytes <= 0)
         {
             unused.push(key);
@@ -135,15 +154,59 @@ public final class HeldKeys
         }
     }
 
+    private void dropUnwatched()
+    {
+        for (int i = 0; i < queues.size(); i++)
+        {
+            dropUnwatched(queues.get(i).confirmed);
+            dropUnwatched(queues.get(i).unconfirmed);
+        }
+        sweepCount = Math.max(MIN_SWEEP_COUNT, 2 * held.size());
+    }
+
+    private void dropUnwatched(final KeyList keys)
+    {
+        Key next;
+        for (Key key = keys.first; null != key; key = next)
+        {
+            next = key.next;
+            keyBuffer.wrap(key.bytes);
+            if (WatchList.NEVER == watchList.since(keyBuffer, 0, key.length))
+            {
+                held.remove(key);
+                key.moveTo(null);
+                unused.push(key);
+            }
+        }
+    }
+
     private Queue queue(final int queueId)
     {
-        return queues.computeIfAbsent(queueId, (id) -> new Queue());
+        while (queues.size() <= queueId)
+        {
+            queues.add(new Queue());
+        }
+        return queues.get(queueId);
+    }
+
+    /** Links its keys through their own fields, so that a key changes its list without an allocation or a search. */
+    private static final class KeyList
+    {
+        private Key first;
+
+        private void moveAllTo(final KeyList other)
+        {
+            while (null != first && this != other)
+            {
+                first.moveTo(other);
+            }
+        }
     }
 
     private static final class Queue
     {
-        /** Also has keys that were confirmed since. */
-        private final ArrayDeque<Key> unconfirmed = new ArrayDeque<>();
+        private final KeyList confirmed = new KeyList();
+        private final KeyList unconfirmed = new KeyList();
         /** Keys whose tombstones may wait in the cache of a consumer, which a new snapshot can drop. */
         private final ArrayDeque<Key> deleted = new ArrayDeque<>();
         private long deletedBytes;
@@ -157,9 +220,10 @@ public final class HeldKeys
         private int hash;
         private int tagLength;
         private long tagHash;
-        private int queueId;
-        /** The queue whose snapshot has yet to confirm the key. */
-        private int unconfirmedIn = CONFIRMED;
+        /** Null unless the key is held. */
+        private KeyList list;
+        private Key previous;
+        private Key next;
         private int tombstoneLength;
 
         @Override
@@ -172,6 +236,39 @@ public final class HeldKeys
         public int hashCode()
         {
             return hash;
+        }
+
+        /** @param target null to leave the current list. */
+        private void moveTo(final KeyList target)
+        {
+            if (target == list)
+            {
+                return;
+            }
+            if (null != next)
+            {
+                next.previous = previous;
+            }
+            if (null != previous)
+            {
+                previous.next = next;
+            }
+            else if (null != list)
+            {
+                list.first = next;
+            }
+
+            list = target;
+            previous = null;
+            next = null == target ? null : target.first;
+            if (null != next)
+            {
+                next.previous = this;
+            }
+            if (null != target)
+            {
+                target.first = this;
+            }
         }
 
         private void readKey(final RecordView message)

@@ -10,8 +10,10 @@ import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
+import io.perigee.journal.record.RecordView;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 
@@ -20,8 +22,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A reader of last values that ignores the start of a snapshot loses the keys that a later snapshot omits. */
 class DeletedKeysTest
@@ -138,6 +144,44 @@ class DeletedKeysTest
             cluster.await(() -> apply(consumer.poll(0)) && Set.of("e", "f").equals(keys));
             consumer.shutdown();
         }
+    }
+
+    @PerigeeSimulation(topics = "prices:2:last-values", replicas = 1)
+    void shouldHoldOnlyTheKeysOfAChangingWatchList(final SimulatedCluster cluster) throws Exception
+    {
+        final HeldKeys held = new HeldKeys();
+        final Subscription watching = new Subscription().topic(PRICES).keys("a").conflate().heldKeys((topic) -> held);
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Subscriber subscriber = client.addSubscriber(watching))
+        {
+            client.admin().keepLastValues(PRICES, 4096, 256);
+            set(shop, Set.of("a"));
+            for (int round = 1; round <= 6; round++)
+            {
+                final String prefix = round + ".";
+                final int count = 1 + 500 * round;
+                set(shop, IntStream.range(0, 500).mapToObj((i) -> prefix + i).collect(Collectors.toSet()));
+                subscriber.watch(PRICES, prefix + ">");
+                cluster.await(() -> subscriber.poll(handler, 100) >= 0 && count == keys.size());
+                subscriber.unwatch(PRICES, prefix + ">");
+            }
+        }
+
+        // An empty snapshot deletes each key that is held.
+        final int deliveredCount = keys.size();
+        for (int queueId = 0; queueId < 2; queueId++)
+        {
+            held.onSnapshotStart(queueId, 2);
+            RecordView tombstone;
+            while (null != (tombstone = held.nextTombstone(1, queueId, 0, 0)))
+            {
+                handler.onMessage(tombstone);
+                held.onMessage(tombstone, 0);
+            }
+        }
+        assertFalse(keys.contains("a"));
+        assertTrue(deliveredCount - keys.size() <= 1024, deliveredCount - keys.size() + " keys were held");
     }
 
     private static DefaultLitePullConsumer startLitePull(final SimulatedCluster cluster, final String name)

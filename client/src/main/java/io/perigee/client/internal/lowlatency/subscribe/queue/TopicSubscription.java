@@ -2,6 +2,7 @@ package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.Gap;
+import io.perigee.client.internal.shared.HeldKeys;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.platform.invariant.Transitions;
@@ -72,6 +73,16 @@ public final class TopicSubscription extends TopicSelection
     public WatchedKeys keys()
     {
         return keys;
+    }
+
+    @Override
+    public void heldKeys(final HeldKeys held)
+    {
+        super.heldKeys(held);
+        if (null != held)
+        {
+            held.watchList(null == keys ? null : keys.list());
+        }
     }
 
     @Override

@@ -57,6 +57,11 @@ public final class WatchedKeys
         patterns.forEach((pattern) -> list.add(new Entry(pattern, FIRST_NUMBER)));
     }
 
+    public WatchList<?> list()
+    {
+        return list;
+    }
+
     /** Set the handler that gets each queue as soon as patterns are added. */
     public void additionHandler(final Consumer<QueueSubscription> handler)
     {
