@@ -187,7 +187,8 @@ public interface Admin extends AutoCloseable
      * Create a topic. It is no error if it exists with the same number of queues.
      *
      * @param queueCount 1 or more.
-     * @throws PerigeeException with KEYS_WOULD_MOVE if only other brokers have the topic, and it has last values.
+     * @throws PerigeeException with KEYS_WOULD_MOVE if only other brokers have the topic, and it has last values;
+     *                          with BROKER_AWAY if only a broker that is away can rule that out.
      */
     TopicInfo createTopic(String topic, int queueCount);
 
@@ -432,7 +433,8 @@ public interface Admin extends AutoCloseable
      * End transactions in the order of a list, with many requests in flight.
      *
      * @throws PerigeeException for the first one that fails, as {@link #endTransaction} does. Those before it have
-     *                          ended. Later ones can have ended too, unless it is still open.
+     *                          ended. If the failed transaction is still open, the later ones are unchanged;
+     *                          otherwise they can have ended too.
      */
     void endTransactions(List<Long> transactionIds, boolean isCommit);
 

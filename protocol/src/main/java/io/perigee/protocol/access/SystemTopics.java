@@ -1,6 +1,6 @@
 package io.perigee.protocol.access;
 
-/** The topics whose names have a meaning for rights. */
+/** The topics whose names have a meaning. */
 public final class SystemTopics
 {
     public static final String RETRY_PREFIX = "%RETRY%";
@@ -10,6 +10,8 @@ public final class SystemTopics
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
     /** The group that elects a gateway, and the topic of the gateways' settings. No rule gives a right to them. */
     public static final String GATEWAY = "PERIGEE_GATEWAY";
+    /** Follows the name of a relay in the topic of its bookmark. */
+    public static final String BOOKMARK_SUFFIX = "%bookmark";
 
     private SystemTopics()
     {

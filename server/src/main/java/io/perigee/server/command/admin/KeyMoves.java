@@ -2,11 +2,11 @@ package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.lowlatency.admin.KeyMoveCheck;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * Finds the changes of a topic that give the keys of its last values other queues. The queue of a key depends on all
@@ -18,12 +18,9 @@ public final class KeyMoves
     {
     }
 
-    /** As at a broker, each former message of a topic that keeps last values counts. */
     public static boolean hasValues(final BrokerAdmins brokers, final String topic)
     {
-        return isTrueAtAny(brokers, (admin) -> admin.describeLastValues(topic).maxKeys() > 0 &&
-            IntStream.range(0, admin.describeTopic(topic).queueCount())
-            .anyMatch((queueId) -> admin.queueOffsets(topic, queueId).maxOffset() > 0));
+        return isTrueAtAny(brokers, (admin) -> KeyMoveCheck.hasValues(admin, topic));
     }
 
     public static boolean areCausedBy(final BrokerAdmins brokers, final String topic, final int writeQueueCount)

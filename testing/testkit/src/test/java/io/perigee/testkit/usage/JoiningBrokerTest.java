@@ -101,6 +101,64 @@ class JoiningBrokerTest
         }
     }
 
+    @PerigeeSimulation(topics = "orders:1", brokers = 2, replicas = 1)
+    void shouldLetEachBrokerKeepItsOwnLastValues(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            for (final String topic : List.of("PERIGEE_GATEWAY", "copy%bookmark"))
+            {
+                client.admin("b1").createTopic(topic, 1);
+                client.admin("b1").keepLastValues(topic, 10, 256);
+                cluster.advance(SETTLING);
+                shop.producer.send(new Message(topic, "", "a", new byte[1]));
+
+                assertEquals(1, client.admin("b0").createTopic(topic, 1).queueCount());
+            }
+
+            removeAndRestart(cluster, client);
+            client.admin("b1").resumeBroker();
+            cluster.advance(SETTLING);
+            assertEquals(List.of(), client.admin("b1").describeReplica().obstacles());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", brokers = 3, replicas = 1)
+    void shouldNeedAnAwayBrokerOnlyIfTheTopicMayKeepLastValues(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            List.of("%RETRY%g", "plain", PRICES).forEach((topic) -> client.admin("b0").createTopic(topic, 1));
+            client.admin("b1").createTopic("plain", 1);
+            cluster.advance(SETTLING);
+            cluster.members().stream().filter((it) -> it.toString().contains("b0")).forEach(cluster::kill);
+            cluster.await(() -> client.admin("b1").brokers().stream().anyMatch(BrokerInfo::isAway));
+
+            assertEquals(1, client.admin("b2").createTopic("%RETRY%g", 1).queueCount());
+            assertEquals(1, client.admin("b2").createTopic("plain", 1).queueCount());
+            assertEquals(ErrorCode.BROKER_AWAY,
+                assertThrows(PerigeeException.class, () -> client.admin("b2").createTopic(PRICES, 1)).code());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", brokers = 3, replicas = 1)
+    void shouldCreateTopicsAtOneBrokerAfterTheOtherWithoutWaiting(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            final List<Admin> admins = List.of(client.admin("b0"), client.admin("b1"), client.admin("b2"));
+            final long startMs = client.context().epochClock().time();
+            for (final String topic : List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j"))
+            {
+                admins.forEach((admin) -> admin.createTopic(topic, 1));
+            }
+
+            final long elapsedMs = client.context().epochClock().time() - startMs;
+            assertTrue(elapsedMs < 1_000, elapsedMs + " ms");
+        }
+    }
+
     private static void removeAndRestart(final SimulatedCluster cluster, final PerigeeClient client)
     {
         final List<Node> members = cluster.members().stream().filter((it) -> it.toString().contains("b1")).toList();

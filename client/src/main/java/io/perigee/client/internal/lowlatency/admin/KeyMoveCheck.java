@@ -13,15 +13,18 @@ import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.access.SystemTopics;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
  * Refuses to add the broker of an admin to a topic that has last values. The queue of a key depends on all brokers of
  * its topic, so keys would move, and their old queues would keep outdated values. Only the other brokers can tell.
  */
-final class KeyMoveCheck implements TopicRoutes.Listener
+public final class KeyMoveCheck implements TopicRoutes.Listener
 {
     private final ClientContext context;
     private final BlockingCalls calls;
@@ -34,23 +37,15 @@ final class KeyMoveCheck implements TopicRoutes.Listener
         this.calls = calls;
     }
 
-    /** Whether a topic keeps last values at a broker, and has had a message there. False if it is missing or hidden. */
-    private static boolean hasValues(final Admin admin, final String topic)
+    /**
+     * Whether a broker has last values whose keys can move. As at the broker, each former message counts. False if the
+     * topic is missing or hidden.
+     */
+    public static boolean hasValues(final Admin admin, final String topic)
     {
-        try
-        {
-            return admin.describeLastValues(topic).maxKeys() > 0 &&
-                IntStream.range(0, admin.describeTopic(topic).queueCount())
-                .anyMatch((queueId) -> admin.queueOffsets(topic, queueId).maxOffset() > 0);
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.TOPIC_NOT_FOUND != ex.code() && ErrorCode.ACCESS_DENIED != ex.code())
-            {
-                throw ex;
-            }
-            return false;
-        }
+        return mayMoveKeys(topic) && keepsValues(admin, topic) && isTrueIfVisible(() ->
+            IntStream.range(0, admin.describeTopic(topic).queueCount())
+            .anyMatch((queueId) -> admin.queueOffsets(topic, queueId).maxOffset() > 0));
     }
 
     @Override
@@ -68,7 +63,7 @@ final class KeyMoveCheck implements TopicRoutes.Listener
 
     void checkCreation(final Admin own, final String topic)
     {
-        if (addsBroker(topic) && !exists(own, topic) && hasValuesElsewhere(topic))
+        if (mayMoveKeys(topic) && !exists(own, topic) && addsBroker(topic) && hasValuesElsewhere(topic))
         {
             throw refusal(topic);
         }
@@ -85,7 +80,7 @@ final class KeyMoveCheck implements TopicRoutes.Listener
         }
         for (final String topic : own.listTopics().stream().map(TopicInfo::name).toList())
         {
-            if (addsBroker(topic) && (hasValues(own, topic) || hasValuesElsewhere(topic)))
+            if (mayMoveKeys(topic) && addsBroker(topic) && (hasValues(own, topic) || hasValuesElsewhere(topic)))
             {
                 throw refusal(topic);
             }
@@ -95,7 +90,6 @@ final class KeyMoveCheck implements TopicRoutes.Listener
     /** A broker that has lost the topic with its log is still in the route, so no key moves when it gets it again. */
     private boolean addsBroker(final String topic)
     {
-        calls.pollUntil(calls.connection.session()::isOpen);
         route = null;
         try (TopicRoutes routes = new RouteQueries(context, this))
         {
@@ -111,22 +105,48 @@ final class KeyMoveCheck implements TopicRoutes.Listener
         return null != route && !route.isEmpty() && route.stream().map(BrokerInfo::name).noneMatch(ownName()::equals);
     }
 
+    /** One broker at which the topic keeps no last values answers for all, so that an away one is rarely needed. */
     private boolean hasValuesElsewhere(final String topic)
     {
-        return route.stream().anyMatch((broker) ->
+        for (final BrokerInfo broker : route.stream().sorted(Comparator.comparing(BrokerInfo::isAway)).toList())
         {
             try (Admin other = new DefaultAdmin(context, broker.name(), Connection.ANY_REPLICA, null))
             {
-                return hasValues(other.timeout(calls.timeout), topic);
+                if (!keepsValues(other.timeout(calls.timeout), topic))
+                {
+                    return false;
+                }
+                if (hasValues(other, topic))
+                {
+                    return true;
+                }
             }
-        });
+        }
+        return false;
+    }
+
+    /** Names that start with '%' keep no last values. Those of gateways and relays belong to one broker each. */
+    private static boolean mayMoveKeys(final String topic)
+    {
+        return !topic.startsWith("%") && !SystemTopics.GATEWAY.equals(topic) &&
+            !topic.endsWith(SystemTopics.BOOKMARK_SUFFIX);
+    }
+
+    private static boolean keepsValues(final Admin admin, final String topic)
+    {
+        return isTrueIfVisible(() -> admin.describeLastValues(topic).maxKeys() > 0);
     }
 
     private static boolean exists(final Admin own, final String topic)
     {
+        return isTrueIfVisible(() -> null != own.describeTopic(topic));
+    }
+
+    private static boolean isTrueIfVisible(final BooleanSupplier testOfTopic)
+    {
         try
         {
-            return null != own.describeTopic(topic);
+            return testOfTopic.getAsBoolean();
         }
         catch (final PerigeeException ex)
         {

@@ -6,6 +6,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,7 @@ public record RelaySetup(
     long takeoverNs)
 {
     /** The end of the name of a relay's own topic. */
-    public static final String BOOKMARK_SUFFIX = "%bookmark";
+    public static final String BOOKMARK_SUFFIX = SystemTopics.BOOKMARK_SUFFIX;
 
     private static final int MAX_NAME_LENGTH = 64;
 
