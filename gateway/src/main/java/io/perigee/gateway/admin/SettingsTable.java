@@ -192,7 +192,7 @@ final class SettingsTable
     {
         refresh(admin);
         final List<Change> effective = Stream.of(changes).filter(this::hasEffect).toList();
-        if (!effective.isEmpty() && !Permission.isWritable(admin.createTopic(TOPIC, 1).permission()))
+        if (!effective.isEmpty() && !Permission.isWritable(admin.forceCreateTopic(TOPIC, 1).permission()))
         {
             throw new PerigeeException(ErrorCode.BROKER_DRAINED, brokerName + " cannot store the setting");
         }

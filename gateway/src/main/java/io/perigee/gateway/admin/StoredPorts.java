@@ -134,7 +134,7 @@ public final class StoredPorts implements PortIndexes
         }
         indexByName.putAll(decided);
 
-        // A new port is stored before a client learns of it.
+        // Clients get a new port only after its writes have ended. A failed write is repeated at a later assignment.
         store(brokers.stream().filter((broker) -> !added.isEmpty() && copies.containsKey(broker.name())).toList())
             .whenComplete((ignored, failure) -> finish());
     }

@@ -67,6 +67,7 @@ class StoredPortsTest
         fixture.restartGateway();
         add("a1");
         assertEquals(List.of(0, 2), indexes("b0", "a1"));
+        awaitRows("a1", 3);
     }
 
     @Test
@@ -76,11 +77,7 @@ class StoredPortsTest
         listed = "b0,a1";
         restartWithFixedPorts();
         assertEquals(List.of(0, 1), indexes("b0", "a1"));
-        try (Admin admin = fixture.client().admin("a1"))
-        {
-            Await.until(() -> admin.listTopics().stream().anyMatch((topic) -> "PERIGEE_GATEWAY".equals(topic.name())) &&
-                2 == admin.queueOffsets("PERIGEE_GATEWAY", 0).maxOffset());
-        }
+        awaitRows("a1", 2);
 
         listed = "";
         fixture.restartGateway();
@@ -126,6 +123,15 @@ class StoredPortsTest
         fixture.gateway().close();
         server.close();
         Await.until(() -> fixture.admin(Admin::brokers).stream().anyMatch(BrokerInfo::isAway));
+    }
+
+    private void awaitRows(final String broker, final int count)
+    {
+        try (Admin admin = fixture.client().admin(broker))
+        {
+            Await.until(() -> admin.listTopics().stream().anyMatch((topic) -> "PERIGEE_GATEWAY".equals(topic.name())) &&
+                count == admin.queueOffsets("PERIGEE_GATEWAY", 0).maxOffset());
+        }
     }
 
     private List<Integer> indexes(final String... brokers)
