@@ -6,9 +6,11 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestUser;
+import io.perigee.gateway.session.Futures;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -68,27 +70,29 @@ public final class BrokerCalls
     /**
      * Continue with a request only if a call succeeds at each of some other brokers. Clients make such a request at
      * each broker, and would otherwise end with a part of the work. The results are not for the client.
+     * The calls run in parallel.
      */
     void afterOthers(
         final Request request, final List<Broker> brokers, final BiConsumer<Broker, Admin> call, final Runnable then)
     {
-        final List<Answer<String>> others = new ArrayList<>();
         for (final Broker broker : brokers)
         {
             if (broker.isAbsent() || broker.info().isAway())
             {
                 throw broker.absence();
             }
-            if (broker != request.broker())
-            {
-                others.add(new Answer<>(broker, request.caller(), ""));
-            }
         }
-        again(request, others, (broker, admin) ->
+
+        final CompletableFuture<?>[] results = brokers.stream().filter((broker) -> broker != request.broker())
+            .map((broker) -> start(request, broker, call)).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(results).whenComplete((ignored, failure) -> request.attempt(() ->
         {
-            call.accept(broker, admin);
-            return "";
-        }, (answers) -> then.run());
+            if (null != failure)
+            {
+                throw Futures.cause(failure);
+            }
+            then.run();
+        }));
     }
 
     /** The same as {@link #each}, with the brokers and callers of earlier answers. */
@@ -99,6 +103,30 @@ public final class BrokerCalls
         final Consumer<List<Answer<T>>> onAnswers)
     {
         next(request, earlier, call, new ArrayList<>(), onAnswers);
+    }
+
+    /** Completes on the loop. */
+    private static CompletableFuture<?> start(
+        final Request request, final Broker broker, final BiConsumer<Broker, Admin> call)
+    {
+        final CompletableFuture<String> result = new CompletableFuture<>();
+        broker.admin(request.caller().owner(), (admin) ->
+        {
+            call.accept(broker, admin);
+            return "";
+        }, (value, failure) ->
+        {
+            if (null == failure)
+            {
+                result.complete(value);
+            }
+            else
+            {
+                result.completeExceptionally(failure);
+            }
+        });
+
+        return result;
     }
 
     private <T> void next(
