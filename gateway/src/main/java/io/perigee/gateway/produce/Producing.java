@@ -134,7 +134,8 @@ public final class Producing
 
     private void addOrMove(final Send send)
     {
-        silentBrokers.address(send).isUnchecked = send.broker.isAbsent();
+        silentBrokers.address(send);
+        send.isUnchecked = send.broker.isAbsent();
         if (!silentBrokers.tryMove(send))
         {
             add(send);

@@ -81,7 +81,7 @@ final class SilentBrokers
      * A send can name another broker than that of its port. If the client has moved it, its queue id is that of the
      * first broker. Otherwise the ports have changed, and its key belongs to the named broker.
      */
-    Send address(final Send send)
+    void address(final Send send)
     {
         final Command command = send.request.command();
         send.mayWait = command.isOneWay();
@@ -90,7 +90,7 @@ final class SilentBrokers
         final Silence named = silenceByBroker.get(command.text("n", command.text("bname", "")));
         if (null == named || named.broker == send.broker)
         {
-            return send;
+            return;
         }
 
         if (send.request.awaitsResponse() && (named.hasRedirected || named.broker.isServedElsewhere()))
@@ -106,8 +106,6 @@ final class SilentBrokers
             send.broker = named.broker;
             send.checkRight();
         }
-
-        return send;
     }
 
     /** Pass a one-way send for an absent broker to another one, if it may move. */
