@@ -85,7 +85,8 @@ public final class ClientContext extends Settings<ClientContext>
         "How long a close waits for the next answer to its sends, or for a subscriber's last commit.");
     public static final Setting<KeyBroker> KEY_BROKER = choice(
         "perigee.client.key.broker", KeyBroker.KEY,
-        "Broker of a last value or of queueByKey(): key (any other is refused), or named (that of the sender).");
+        "Broker of a last value or of queueByKey(): key (any other is refused), or named (that of the sender). " +
+        "Readers that look up last values need the same value as the senders.");
     public static final Setting<Long> SERVICE_GRACE = duration(
         "perigee.client.service.grace", "20ms", "1ms", "1h",
         "Silence of a service's active instance after which a standby with waiting inputs takes over.");

@@ -10,7 +10,8 @@ public enum KeyBroker
     KEY,
     /**
      * Any broker. All senders of the topic must then choose the same broker for a key. Without last values,
-     * {@code queueByKey()} chooses among the queues of that broker.
+     * {@code queueByKey()} chooses among the queues of that broker. Clients that look up last values need this
+     * value too: with {@link #KEY} they can get an older value, or none while the broker with the value is away.
      */
     NAMED
 }
