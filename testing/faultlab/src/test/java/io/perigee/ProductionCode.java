@@ -51,7 +51,8 @@ final class ProductionCode
         "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.NameChecks",
         "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
         "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
-        "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap"))
+        "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap",
+        "lowlatency.admin.KeyMoveCheck"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
