@@ -45,6 +45,8 @@ public record Manifest(
 {
     /** In the flag of its message: the service gets its inputs decompressed. Version 0.4 neither sets nor reads it. */
     public static final int DECOMPRESSES = 1;
+    /** In that flag: the move could not follow the inputs, so the snapshot passes no gap, even after a skip. */
+    public static final int PASSES_NO_GAP = 2;
     /** Of all chunks. */
     public static final int MAX_LENGTH = 2047 * 1024 * 1024;
 

@@ -40,6 +40,8 @@ public final class SnapshotAppender implements Feature.Timed
         /** The flag of the chunks. */
         final int id;
         volatile boolean isCancelled;
+        /** Set before the manifest is offered. */
+        int manifestFlag;
         /** This and the next three are valid while {@link #areAppended()}. */
         long firstChunk = -1;
         long lastChunk;
@@ -175,7 +177,7 @@ public final class SnapshotAppender implements Feature.Timed
         }
 
         fields.inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
-        fields.userFlag = copy.isManifest ? snapshot.flag() : copies.id;
+        fields.userFlag = copy.isManifest ? copies.manifestFlag : copies.id;
         fields.bornTimestampMs = writer.storeTimestampMs();
         final int body = writer.claim(fields, 0, 0, copy.body.length);
         if (body < 0)

@@ -328,6 +328,7 @@ final class SnapshotMove
             (int)length, (int)crc.getValue() + (isIntact ? 0 : 1), old.topicsHash(),
             new Manifest.Inputs((int)(length - stateEnd), areWaiting, old.inputs().topics())).encode();
         stage = Stage.APPENDING;
+        copies.manifestFlag = snapshot.flag() & ~Manifest.PASSES_NO_GAP | (null == inputs ? Manifest.PASSES_NO_GAP : 0);
 
         return copies.offer(body.byteArray(), true);
     }

@@ -1,25 +1,32 @@
 package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.process.Await;
+import io.perigee.protocol.Manifest;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -146,6 +154,48 @@ class GapsSystemTest
         assertTrue(error.contains("'perigee " + command + "'"), error);
         assertTrue(run(command).expect(ExitCode.OK).out().contains("start it now"));
         assertEquals(List.of(0L, 2L, 3L), OffsetService.runUntil(server.nameServer(), 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldFailASkipThatCannotPassTheGapsOfASnapshot(final boolean isOfOldVersion)
+    {
+        OffsetService.runUntil(server.nameServer(), 4);
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Admin admin = client.admin();
+            Publisher publisher = client.addIdempotentPublisher("offsets%progress", "b0", 1))
+        {
+            final byte[] stored =
+                admin.messageAt(admin.searchOffset("offsets%progress", 1, 0).position()).body();
+            final Manifest old = Manifest.decode(new UnsafeBuffer(stored), 0, stored.length);
+            final UnsafeBuffer body = new Manifest(old.bookmark(), old.progressEnd(), old.firstChunk(), old.lastChunk(),
+                old.id(), old.length(), old.crc() + (isOfOldVersion ? 0 : 1), old.topicsHash(),
+                isOfOldVersion ? Manifest.Inputs.UNKNOWN : old.inputs()).encode();
+            publisher.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            final OutgoingMessage manifest = new OutgoingMessage().queueId(1).body(body, 0, body.capacity());
+            Await.until(() -> publisher.poll() >= 0 && publisher.offer(manifest) > 0);
+        }
+
+        assertSkipFails(isOfOldVersion ? "version 0.6" : "damaged");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFailASkipAtADamagedManifest() throws Exception
+    {
+        OffsetService.runUntil(server.nameServer(), 4);
+        damage("\1MGP");
+        launch();
+
+        assertSkipFails("damaged");
+    }
+
+    private void assertSkipFails(final String cause)
+    {
+        final Commands.Result skip = run("groups skip offsets%instances --topic offsets%progress");
+        assertNotEquals(ExitCode.OK, skip.exitCode(), skip.out());
+        assertTrue(
+            skip.err().contains(cause) && skip.err().contains("perigee topics delete offsets%progress"), skip.err());
     }
 
     @Test

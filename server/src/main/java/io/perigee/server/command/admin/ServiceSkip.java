@@ -4,7 +4,9 @@ import io.perigee.client.Admin;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Table;
@@ -42,7 +44,28 @@ public record ServiceSkip(PerigeeClient client, ServiceNames names)
     /** Returns the queue offset of the new manifest. */
     private long skip(final String broker, final Admin admin)
     {
-        final long offset = request(broker) + 1;
+        long offset = request(broker);
+        RecordView answer;
+        do
+        {
+            answer = awaitMessage(broker, admin, ++offset);
+        }
+        while (ServiceNames.isSkipRequest(answer.buffer(), answer.bodyOffset(), answer.bodyLength()));
+
+        final Manifest manifest = Manifest.decode(answer.buffer(), answer.bodyOffset(), answer.bodyLength());
+        if (null != manifest && 0 == (answer.userFlag() & Manifest.PASSES_NO_GAP))
+        {
+            return offset;
+        }
+        final boolean isOld = null != manifest && manifest.inputs().topics().isEmpty();
+        throw new CommandException(ErrorCode.SNAPSHOT_MISSING,
+            "the skip has no effect, because the snapshot of service " + names.service() + " at broker " + broker +
+            (isOld ? " is of version 0.6 or older, and does not name its inputs" :
+            " is damaged, or its inputs are deleted or withheld by the policy"), fix(!isOld));
+    }
+
+    private RecordView awaitMessage(final String broker, final Admin admin, final long offset)
+    {
         final long startNs = System.nanoTime();
         while (admin.queueOffsets(names.progress(), MANIFEST_QUEUE).maxOffset() <= offset)
         {
@@ -50,12 +73,19 @@ public record ServiceSkip(PerigeeClient client, ServiceNames names)
             {
                 throw new CommandException(ErrorCode.SERVICE_HOLDS_LOG,
                     "broker " + broker + " has not yet stored the new snapshot of service " + names.service(),
-                    "The request stays stored. The broker's log names any obstacle.");
+                    "The request stays stored, but passes no damaged snapshot. " + fix(true));
             }
             LockSupport.parkNanos(CHECK_PAUSE_NS);
         }
+        final int topicId = admin.describeTopic(names.progress()).topicId();
+        return admin.messageAt(admin.locate(topicId, MANIFEST_QUEUE, offset).position()).record();
+    }
 
-        return offset;
+    private String fix(final boolean mayBeRemovable)
+    {
+        return (mayBeRemovable ? "If the broker's log names the policy or a full disk, correct that and repeat this " +
+            "command. Otherwise restore" : "Restore") + " a backup, or give the state up with 'perigee topics delete " +
+            names.progress() + "'.";
     }
 
     private long request(final String broker)
