@@ -1,10 +1,13 @@
 package io.perigee.server.command;
 
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
+import io.perigee.process.Await;
 import io.perigee.process.Deadline;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
@@ -87,6 +90,28 @@ class RelaySystemTest
         await(() -> second.errors().contains(" active"));
         second.terminate();
         assertTrue(second.errors().contains("stopped after 2 copies"), second.errors());
+    }
+
+    @Test
+    void shouldNotAddItsTargetToATopicWithLastValues()
+    {
+        final String trading = launch("trading", context("trading").topic("prices", 2));
+        run(trading, "topics last-values prices --max-keys 10");
+        pub(trading, "prices", "1.08 --key EURUSD");
+        started.push(Servers.launch(context("added").set(BrokerContext.NAME, "b1")
+            .set(PerigeeServerContext.NAMESERVERS, trading).set(PerigeeServerContext.BROKER_PORT, 0)));
+        final ChildCommand relay = start("relay", "relay prices --broker b0 --to-broker b1 -n " + trading);
+
+        await(() -> relay.errors().contains("PG-1055") || relay.errors().contains(" active"));
+        assertTrue(relay.errors().contains("perigee topics create prices --force"), relay.errors());
+        assertFalse(run(trading, "topics describe prices").out().contains("b1"));
+
+        run(trading, "topics create prices --force --queues 2");
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(trading));
+            Admin target = client.admin("b1"))
+        {
+            Await.until(() -> null != target.lastValue("prices", "EURUSD"));
+        }
     }
 
     @Test

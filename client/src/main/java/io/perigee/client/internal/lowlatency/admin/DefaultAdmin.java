@@ -124,9 +124,15 @@ public final class DefaultAdmin implements Admin
     {
         if (queueCount > 0)
         {
-            new KeyMoveCheck(context, calls).checkCreation(this, NameChecks.checkTopic(topic));
+            checkCreation(topic);
         }
         return forceCreateTopic(topic, queueCount);
+    }
+
+    /** Throws KEYS_WOULD_MOVE if the creation of a topic would add this broker to last values. */
+    public void checkCreation(final String topic)
+    {
+        new KeyMoveCheck(context, calls).checkCreation(this, NameChecks.checkTopic(topic));
     }
 
     @Override

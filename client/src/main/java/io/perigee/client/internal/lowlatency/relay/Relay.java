@@ -5,6 +5,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import org.agrona.CloseHelper;
 
+import java.util.function.Consumer;
+
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -44,6 +46,7 @@ public final class Relay implements AutoCloseable
     /** Null for a reset. */
     private final SourceWatch watch;
     private final WaitingLag lag;
+    private Consumer<String> creationCheck = (topic) -> {};
     /** Null during a pause, and at the end. */
     private Phase phase;
     private TargetState lastState;
@@ -71,6 +74,12 @@ public final class Relay implements AutoCloseable
         reviewNs = nowNs;
     }
 
+    /** @param check gets each topic of the target before a set-up, and throws to make the relay wait. It may block. */
+    public void creationCheck(final Consumer<String> check)
+    {
+        creationCheck = check;
+    }
+
     /** Returns how much was done; 0 if nothing. */
     public int poll()
     {
@@ -81,7 +90,7 @@ public final class Relay implements AutoCloseable
         }
         if (null == phase && !isEnded && nowNs - resumeNs >= 0)
         {
-            phase = new RelayStartup(setup, status, reset, instance, topics, lastState, nowNs);
+            phase = new RelayStartup(setup, status, reset, instance, topics, creationCheck, lastState, nowNs);
         }
         final int workCount = null == phase ? 0 : phase.poll(nowNs);
         if (null != phase && phase.isEnded())

@@ -1,9 +1,11 @@
 package io.perigee.client.internal.lowlatency.relay;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.SessionHandshake;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -22,6 +24,7 @@ final class RelayStartup implements Phase
     private final Reset reset;
     private final long instance;
     private final TopicReview review;
+    private final Consumer<String> creationCheck;
     private final RelaySessions sessions;
     private long nextReadNs;
     /** The time from which on this instance may copy. */
@@ -40,6 +43,7 @@ final class RelayStartup implements Phase
         final Reset reset,
         final long instance,
         final TopicReview review,
+        final Consumer<String> creationCheck,
         final TargetState lastState,
         final long nowNs)
     {
@@ -48,6 +52,7 @@ final class RelayStartup implements Phase
         this.reset = reset;
         this.instance = instance;
         this.review = review;
+        this.creationCheck = creationCheck;
         state = lastState;
         nextReadNs = nowNs;
         copyNs = nowNs;
@@ -214,8 +219,28 @@ final class RelayStartup implements Phase
         }
         else if (null != reset || null == state.bookmark())
         {
-            sessions.atTarget(topics::createAtTarget, (created) -> {});
+            createAtTarget();
         }
+    }
+
+    private void createAtTarget()
+    {
+        for (final RelaySetup.Topic topic : setup.topics())
+        {
+            try
+            {
+                creationCheck.accept(topic.target());
+            }
+            catch (final PerigeeException ex)
+            {
+                final RelayFault fault = RelayFault.atTarget(setup, ex.code(), ex.getMessage());
+                sessions.failure = ErrorCode.KEYS_WOULD_MOVE != ex.code() ? fault : fault.withFix(
+                    "Give the copy another name, as in orders=copy. Or accept that with 'perigee topics create " +
+                    topic.target() + " --force --queues N' at the target.");
+                return;
+            }
+        }
+        sessions.atTarget(topics::createAtTarget, (created) -> {});
     }
 
     private RelayFault checkBookmark()
