@@ -37,6 +37,7 @@ final class GroupStartRequest extends QueueRequest
     private GroupStart stored;
     private boolean isUndated;
     private long offsetsAgeMs;
+    private long startAgeMs;
     private long removedUntilMs;
 
     GroupStartRequest(final GroupCoordinator coordinator)
@@ -74,8 +75,8 @@ final class GroupStartRequest extends QueueRequest
         stored = null == committed ? null : committed.before(backMs);
         isUndated = null != stored && stored.timeMs() <= clock.gapEndMs();
         offsetsAgeMs = null == group ? 0 : group.committedIn(coordinator.topics.byId(topicId))
-            .mapToLong((offset) -> 0 == offset.sinceMs ? Long.MAX_VALUE : Math.max(1, nowMs + backMs - offset.sinceMs))
-            .max().orElse(0);
+            .mapToLong((offset) -> ageMs(offset.sinceMs, backMs)).max().orElse(0);
+        startAgeMs = null == committed ? 0 : ageMs(committed.sinceMs(), backMs);
         final long removedMs = Math.min(nowMs, coordinator.writer.removedUntilMs());
         removedUntilMs = 0 == removedMs ? 0 : Math.min(nowMs, removedMs + clock.forwardSinceMs(removedMs));
         if (GroupStartAction.READ == action)
@@ -107,10 +108,15 @@ final class GroupStartRequest extends QueueRequest
             .startMs(null == stored ? 0 : stored.timeMs())
             .startId(storedId())
             .hasOffsets(offsetsAgeMs > 0 ? 1 : 0)
-            .offsetsAgeMs(offsetsAgeMs)
+            .offsetsAgeMs(Math.max(offsetsAgeMs, startAgeMs))
             .removedUntilMs(removedUntilMs)
             .status(status)
             .encodedLength();
+    }
+
+    private long ageMs(final long sinceMs, final long backMs)
+    {
+        return 0 == sinceMs ? Long.MAX_VALUE : Math.max(1, nowMs + backMs - sinceMs);
     }
 
     private int storedId()

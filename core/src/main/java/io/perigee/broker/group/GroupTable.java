@@ -295,7 +295,9 @@ public final class GroupTable implements ReplicatedTable
             }
             else if (null != topics.byId(-topicId) && null != group)
             {
-                group.replaceStart(GroupRecords.replacedStartId(buffer, row), GroupRecords.start(buffer, row));
+                final GroupStart stored = group.start(-topicId);
+                group.replaceStart(GroupRecords.replacedStartId(buffer, row),
+                    GroupRecords.start(buffer, row).since(null == stored ? timeMs : stored.sinceMs()));
             }
         }
     }

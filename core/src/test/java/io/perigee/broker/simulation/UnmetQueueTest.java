@@ -70,6 +70,25 @@ class UnmetQueueTest extends SubscriberCluster
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "time"})
+    void shouldWaitIfTheGroupHasOnlyStoredItsStart(final String variant)
+    {
+        final Node second = new Node("b2");
+        passMs(2_000);
+        second.stop();
+        final Member member = new Member(() -> subscription(variant)).connect(first);
+        passMs(3_000);
+        member.stop();
+        first.administer((admin) -> assertTrue(admin.committedOffset("g", TOPIC, 0) < 0));
+        second.restart();
+        removeAndSend(first);
+
+        new Member(() -> subscription(variant)).connect(first);
+
+        assertWaits(first);
+    }
+
     @Test
     void shouldWaitInAQueueThatNoMemberHasHad()
     {

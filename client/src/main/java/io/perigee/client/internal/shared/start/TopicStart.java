@@ -106,7 +106,7 @@ public final class TopicStart
         return isConfirmed || isGroupOlder ? null : silentBroker();
     }
 
-    /** The highest age of the group's offsets that a broker has reported; 0 if none has any. */
+    /** The highest age of the group's offsets or start that a broker has reported; 0 if none has any. */
     public long offsetsAgeMs()
     {
         return offsetsAgeMs;
@@ -141,7 +141,7 @@ public final class TopicStart
     {
         final int id = reading.id();
         offsetsAgeMs = Math.max(offsetsAgeMs, reading.offsetsAgeMs());
-        isConfirmed |= id > StartPoint.UNKNOWN.id() && reading.offsetsAgeMs() > 0;
+        isConfirmed |= id > StartPoint.UNKNOWN.id() && reading.hasOffsets();
         if (id <= StartPoint.UNKNOWN.id())
         {
             isGroupOlder |= reading.isOfKnownGroup();
