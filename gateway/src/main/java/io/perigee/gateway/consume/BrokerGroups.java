@@ -1,6 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.GapPolicy;
 import io.perigee.client.PerigeeException;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
@@ -52,6 +53,7 @@ public final class BrokerGroups
     private final StaleOffsets staleOffsets;
     private final Reports losses;
     private final Reports failures;
+    private final boolean skipsGaps;
     private final RetryCounts retryCounts = new RetryCounts();
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
@@ -72,6 +74,7 @@ public final class BrokerGroups
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
         losses = new Reports(loop);
         failures = new Reports(loop);
+        skipsGaps = GapPolicy.SKIP == context.get(ClientContext.GAPS);
         readers = new QueueReaders(context, session, memory, this::reportLoss);
         staleOffsets = new StaleOffsets(loop, session, readers);
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
@@ -127,27 +130,47 @@ public final class BrokerGroups
         return queue;
     }
 
-    /** Where a group starts in a queue in which it has no offset; NONE if its client chooses that. */
+    /**
+     * Where a group starts in a queue in which it has no offset; NONE if its client chooses that.
+     *
+     * @param needsAll whether the client waits at gaps, and so also for a broker that may prove one.
+     */
     public CompletableFuture<Long> startOffset(
-        final Object owner, final String group, final QueueName queue, final boolean isPop)
+        final Object owner, final String group, final QueueName queue, final boolean isPop, final boolean needsAll)
     {
         return (queue.holdsRetries() ?
             completedFuture(true) : newGroups.mayChooseStart(group, broker.name(), queue, isPop))
             .thenCompose((isNew) -> isNew ? isYoung(queue).thenApply((isYoung) -> isYoung ? 0L : NONE) :
-            firstOwedOffset(owner, group, queue, isPop));
+            firstOwedOffset(owner, group, queue, isPop, needsAll));
     }
 
     /** A consuming group that has missed the removed messages gets the offset 0 stored, so that they are a gap. */
     private CompletableFuture<Long> firstOwedOffset(
-        final Object owner, final String group, final QueueName queue, final boolean isPop)
+        final Object owner, final String group, final QueueName queue, final boolean isPop, final boolean needsAll)
     {
         final boolean consumes = isPop || newGroups.members(group).stream().anyMatch((it) -> !it.isBroadcasting());
         return session.range(queue).thenCompose((range) -> 0 == range.minOffset() || !consumes ?
             completedFuture(range.minOffset()) :
             queue(owner, group, queue).load()
-            .thenCompose((joined) -> newGroups.isOlderThanRemoved(group, broker, queue.topic()))
+            .thenCompose((joined) -> newGroups.isOlderThanRemoved(
+            group, broker, queue.topic(), (silent) -> onSilent(silent, group, queue.topic(), needsAll)))
             .thenCompose((isOlder) ->
             isOlder ? queue(owner, group, queue).startAt(0) : completedFuture(range.minOffset())));
+    }
+
+    private void onSilent(final String silent, final String group, final String topic, final boolean needsAll)
+    {
+        final ErrorCode code = ErrorCode.BROKER_AWAY;
+        final boolean waits = needsAll && !skipsGaps;
+        final String line = "group " + group + (waits ? " waits at" : " continues after") + " removed messages of " +
+            topic + ", and broker " + silent + " may have earlier offsets of it (" + code.label() + ").";
+        if (waits)
+        {
+            final String refusal = line + " " + code.hint().replace("NAME", silent);
+            failures.add(group + ' ' + topic, broker.name() + ": " + refusal);
+            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE, refusal);
+        }
+        reportLoss(group + ' ' + topic, line + " The group may have missed them.");
     }
 
     /**

@@ -61,7 +61,7 @@ public final class Consuming
     {
         requests.atBroker(RequestCode.GET_CONSUMER_LIST_BY_GROUP, Need.right(Right.GROUPS, GROUP), this::listMembers);
         new HeldPulls(loop, cluster, locks, brokers::get).addRequests(requests);
-        new Offsets(brokers::get).addRequests(requests);
+        new Offsets(brokers::get, locks).addRequests(requests);
         locks.addRequests(requests);
         retries.addRequests(requests);
     }

@@ -12,8 +12,10 @@ import io.perigee.protocol.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -70,19 +72,34 @@ final class NewGroups
     /**
      * Whether a broker has removed records that it stored after the group's first offset in a topic, at any broker that
      * answers in time. The group must have joined at that first broker.
+     *
+     * @param onSilent gets a broker without whose answer the result is false. An exception fails the result.
      */
-    CompletableFuture<Boolean> isOlderThanRemoved(final String group, final Broker broker, final String topic)
+    CompletableFuture<Boolean> isOlderThanRemoved(
+        final String group, final Broker broker, final String topic, final Consumer<String> onSilent)
     {
+        final TreeSet<String> silent = new TreeSet<>();
         return brokers.apply(broker).session().start(group, topic).thenCompose((own) ->
         {
             final CompletableFuture<Boolean> isOlder = new CompletableFuture<>();
             loop.after(ANSWER_TIMEOUT_MS, () -> isOlder.complete(false));
-            cluster.route(topic, (code, route) -> CompletableFuture.allOf(route.stream()
-                .filter((info) -> !info.isAway()).map(BrokerInfo::name).distinct()
-                .map((name) -> brokers.apply(cluster.broker(name)).session().start(group, topic)
-                    .thenApply((other) -> own.hasRemovedWithin(other.offsetsAgeMs()) && isOlder.complete(true)))
-                .toArray(CompletableFuture<?>[]::new)).whenComplete((ignored, failure) -> isOlder.complete(false)));
+            cluster.route(topic, (code, route) ->
+            {
+                route.stream().map(BrokerInfo::name).filter((name) -> !name.equals(broker.name())).forEach(silent::add);
+                CompletableFuture.allOf(route.stream().filter((info) -> !info.isAway()).map(BrokerInfo::name).distinct()
+                    .map((name) -> brokers.apply(cluster.broker(name)).session().start(group, topic)
+                        .thenApply((other) -> own.hasRemovedWithin(other.offsetsAgeMs()) && isOlder.complete(true))
+                        .thenRun(() -> silent.remove(name)))
+                    .toArray(CompletableFuture<?>[]::new)).whenComplete((ignored, failure) -> isOlder.complete(false));
+            });
             return own.hasRemovedWithin(own.offsetsAgeMs()) ? completedFuture(true) : isOlder;
+        }).thenApply((isOlder) ->
+        {
+            if (!isOlder && !silent.isEmpty())
+            {
+                onSilent.accept(silent.first());
+            }
+            return isOlder;
         });
     }
 

@@ -34,10 +34,12 @@ final class Offsets
     };
 
     private final Function<Broker, BrokerGroups> brokers;
+    private final QueueLocks locks;
 
-    Offsets(final Function<Broker, BrokerGroups> brokers)
+    Offsets(final Function<Broker, BrokerGroups> brokers, final QueueLocks locks)
     {
         this.brokers = brokers;
+        this.locks = locks;
     }
 
     void addRequests(final HandlerTable requests)
@@ -65,7 +67,9 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.startOffset(request.caller().owner(), group, name, false),
+                final boolean needsAll =
+                    locks.isLocked(request.broker(), group, name) || !groups.hasPushConsumer(group);
+                then(request, groups.startOffset(request.caller().owner(), group, name, false, needsAll),
                     (start) -> answerQuery(request, start));
             }
             else

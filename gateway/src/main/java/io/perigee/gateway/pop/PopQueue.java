@@ -205,7 +205,7 @@ final class PopQueue
     private CompletableFuture<Long> firstOffset(final Pop pop)
     {
         return topic.groups.session().range(name).thenCombine(
-            topic.groups.startOffset(pop.owner, topic.group, name, true),
+            topic.groups.startOffset(pop.owner, topic.group, name, true, pop.isOrderly),
             (range, start) -> start >= 0 && !name.holdsRetries() ? start :
             pop.startsAtFirst || start >= 0 ? range.minOffset() : range.maxOffset());
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Retention has removed the first messages of a queue, and its groups have offsets only at another broker. */
@@ -33,9 +34,7 @@ class UnmetQueueTest
     @Test
     void shouldLetOnlyAGroupWaitThatIsOlderThanTheRemovedMessages(@TempDir final Path data) throws Exception
     {
-        try (GatewayFixture fixture = new GatewayFixture((server) -> server.set(JournalContext.SEGMENT_LENGTH, 1 << 20)
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10).set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20)
-            .set(JournalContext.RETENTION_LENGTH, 4L << 20), (gateway) -> {});
+        try (GatewayFixture fixture = fixture();
             RawConsumer consumer = new RawConsumer(fixture);
             Admin admin = fixture.client().admin(fixture.brokerName());
             PerigeeServer second = PerigeeServer.launch(fixture.secondBroker(data).topic(consumer.topic, 1)))
@@ -43,16 +42,11 @@ class UnmetQueueTest
             fixture.awaitSecondBroker(second);
             readAtSecondBroker(fixture, consumer.topic, consumer.group);
             readAtSecondBroker(fixture, consumer.topic, "popping");
-            Await.until(() ->
-            {
-                consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
-                return admin.queueOffsets(consumer.topic, 0).minOffset() > 0;
-            });
+            removeFirstMessages(consumer, admin);
             readAtSecondBroker(fixture, consumer.topic, "new");
 
             consumer.join("CONSUME_PASSIVELY");
-            consumer.raw.call(Command.request(RequestCode.LOCK_BATCH_MQ).json(Map.of("consumerGroup", consumer.group,
-                "clientId", "raw", "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0)))));
+            lock(consumer);
             final Command start = consumer.raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET));
             assertEquals("0", start.text("offset", ""));
             final Command refused = consumer.raw.call(consumer.pull(0));
@@ -64,10 +58,67 @@ class UnmetQueueTest
         }
     }
 
+    @Test
+    void shouldLetOrderlyClientsWaitForABrokerThatMayHaveOffsets(@TempDir final Path data) throws Exception
+    {
+        try (GatewayFixture fixture = fixture();
+            RawConsumer consumer = new RawConsumer(fixture);
+            Admin admin = fixture.client().admin(fixture.brokerName()))
+        {
+            try (PerigeeServer second = PerigeeServer.launch(fixture.secondBroker(data).topic(consumer.topic, 1)))
+            {
+                fixture.awaitSecondBroker(second);
+                readAtSecondBroker(fixture, consumer.topic, consumer.group);
+            }
+            removeFirstMessages(consumer, admin);
+            consumer.join("CONSUME_PASSIVELY");
+            final Command query = consumer.request(RequestCode.QUERY_CONSUMER_OFFSET);
+
+            assertNotEquals("0", consumer.raw.call(query).text("offset"));
+            final int reportCount = fixture.notices("broker second may have earlier offsets").size();
+            lock(consumer);
+            for (final Command refused : List.of(consumer.raw.call(query), popInOrder(consumer, "popping")))
+            {
+                assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, refused.code());
+                assertTrue(refused.remark().contains("perigee cluster remove second"), refused.remark());
+            }
+            assertEquals(1, reportCount);
+
+            try (PerigeeServer second = PerigeeServer.launch(fixture.secondBroker(data).topic(consumer.topic, 1)))
+            {
+                fixture.awaitSecondBroker(second);
+                Await.until(() -> "0".equals(consumer.raw.call(query).text("offset", "")));
+                Await.until(() -> ResultCode.SUCCESS == popInOrder(consumer, "popping").code());
+            }
+        }
+    }
+
+    private static GatewayFixture fixture()
+    {
+        return new GatewayFixture((server) -> server.set(JournalContext.SEGMENT_LENGTH, 1 << 20)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10).set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20)
+            .set(JournalContext.RETENTION_LENGTH, 4L << 20), (gateway) -> {});
+    }
+
+    private static void removeFirstMessages(final RawConsumer consumer, final Admin admin)
+    {
+        Await.until(() ->
+        {
+            consumer.raw.call(consumer.request(RequestCode.SEND_MESSAGE).body(new byte[200_000]));
+            return admin.queueOffsets(consumer.topic, 0).minOffset() > 0;
+        });
+    }
+
+    private static void lock(final RawConsumer consumer)
+    {
+        consumer.raw.call(Command.request(RequestCode.LOCK_BATCH_MQ).json(Map.of("consumerGroup", consumer.group,
+            "clientId", "raw", "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0)))));
+    }
+
     private static Command popInOrder(final RawConsumer consumer, final String group)
     {
         return consumer.raw.call(consumer.request(RequestCode.POP_MESSAGE).with("consumerGroup", group)
-            .with("order", "true").with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", 2_000));
+            .with("order", "true").with("maxMsgNums", 1).with("invisibleTime", 60_000).with("pollTime", 3_000));
     }
 
     private static void readAtSecondBroker(final GatewayFixture fixture, final String topic, final String group)
