@@ -1,10 +1,15 @@
 package io.perigee.gateway;
 
+import io.perigee.client.Admin;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.process.Await;
+import io.perigee.protocol.ErrorCode;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.MessageRequestMode;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
@@ -18,12 +23,40 @@ import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** These tests need RocketMQ's tools, which the runner of planted bugs lacks. */
 @Tag("system")
 @Timeout(120)
 class AwayBrokerToolsTest extends AwayBrokerFixture
 {
+    @Test
+    void shouldNotAddABrokerToATopicWithLastValues() throws Exception
+    {
+        try (Admin first = fixture.client().admin("b0"); Admin added = fixture.client().admin(SECOND))
+        {
+            first.createTopic("prices", 2);
+            first.keepLastValues("prices", 10, 1024);
+            Await.until(() -> ResultCode.SUCCESS == sendPrice());
+            final DefaultMQAdminExt tool = tool();
+
+            final String text = assertThrows(MQClientException.class,
+                () -> tool.createAndUpdateTopicConfig(address(SECOND), new TopicConfig("prices", 2, 2))).getMessage();
+
+            assertTrue(text.contains(ErrorCode.KEYS_WOULD_MOVE.label()), text);
+            assertTrue(added.listTopics().stream().noneMatch((info) -> "prices".equals(info.name())));
+            tool.createAndUpdateTopicConfig(address("b0"), new TopicConfig("prices", 2, 2));
+        }
+    }
+
+    private int sendPrice()
+    {
+        try (RawClient raw = new RawClient(address("b0")))
+        {
+            return raw.call(send().with("b", "prices").with("i", "KEYS\1EURUSD").body(new byte[1])).code();
+        }
+    }
+
     @Test
     void shouldNotReportTheOtherBrokerAsTheWhole() throws Exception
     {
