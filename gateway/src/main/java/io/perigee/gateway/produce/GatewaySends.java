@@ -71,6 +71,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         this.silence = silentBrokers.watch(broker, publisher, this::hold);
         this.held = held;
         this.lastConnectedNs = loop.nowNs();
+        keyRoutes.onFirstRoute(held::placeAgain);
         loop.add(this);
         loop.every(CHECK_INTERVAL_MS, this::expire);
         loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
@@ -175,7 +176,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
             {
                 send.request.caller().at(broker).require(Right.WRITE, send.topic);
             }
-            if (!keyRoutes.place(send, send.topicSends.target))
+            if (!keyRoutes.place(send, send.topicSends.target, publisher.isConnected()))
             {
                 return awaitRoute(send);
             }
@@ -211,7 +212,7 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
         send.request.attempt(() ->
         {
             final PublishedTopic target = topicByName.computeIfAbsent(send.topic, newTopic).target;
-            if (keyRoutes.place(send, target) && broker != send.broker)
+            if (keyRoutes.place(send, target, publisher.isConnected()) && broker != send.broker)
             {
                 toOtherBroker.accept(send);
             }

@@ -106,6 +106,16 @@ final class HeldSends
         line.sends.add(send);
     }
 
+    /** The keys of a topic have got their queues, so those of other brokers stop waiting. */
+    void placeAgain(final String topic)
+    {
+        final Line line = lineByTopic.get(topic);
+        if (null != line)
+        {
+            line.removeAll().forEach(toBroker);
+        }
+    }
+
     /** A send has left the queue of the broker, with any result. */
     void onEnd(final Send send)
     {

@@ -11,11 +11,16 @@ import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.session.Futures;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -24,10 +29,15 @@ import java.util.function.Function;
 final class KeyRoutes
 {
     private static final long SCAN_INTERVAL_MS = 10_000;
+    private static final long RETRY_MS = 200;
     private static final KeyRoute NO_ROUTE = new KeyRoute("", List.of());
 
     /** Each is empty until a complete route is known. */
     private final Map<String, KeyRoute> routesByTopic = new HashMap<>();
+    /** The topics about which another broker is asked, or was asked lately. */
+    private final Set<String> lookedUp = new HashSet<>();
+    private final List<Consumer<String>> listeners = new ArrayList<>();
+    private final Loop loop;
     private final Cluster cluster;
     private final LastValueQueue mode;
     private final TopicRoutes routes;
@@ -35,6 +45,7 @@ final class KeyRoutes
 
     KeyRoutes(final Loop loop, final Cluster cluster, final LastValueQueue mode)
     {
+        this.loop = loop;
         this.cluster = cluster;
         this.mode = mode;
         routes = cluster.client().followRoutes(this::onRoute);
@@ -44,20 +55,32 @@ final class KeyRoutes
         loop.onClose(routes::close);
     }
 
+    /** @param listener gets each topic whose keys can be placed from now on. */
+    void onFirstRoute(final Consumer<String> listener)
+    {
+        listeners.add(listener);
+    }
+
     /**
      * Address a send to the queue of its key, if its topic keeps last values. It changes its broker at most once.
      *
+     * @param isConnected whether the broker of the send can describe the target.
      * @return false if it must wait for a route.
      */
-    boolean place(final Send send, final PublishedTopic target)
+    boolean place(final Send send, final PublishedTopic target, final boolean isConnected)
     {
         if (send.isAtBrokerOfKey)
         {
             return true;
         }
 
-        final boolean keepsLastValues =
-            target.keepsLastValues() || send.broker.isAbsent() && routesByTopic.containsKey(send.topic);
+        final boolean isUnknown = send.mayWait && !isConnected && !target.isResolved();
+        if (isUnknown && needsLookup(send) && lookedUp.add(send.topic))
+        {
+            lookUp(send.topic, send.broker);
+        }
+        final boolean keepsLastValues = target.keepsLastValues() ||
+            (isUnknown || send.broker.isAbsent()) && routesByTopic.containsKey(send.topic);
         if (!keepsLastValues || LastValueQueue.NAMED == mode || send.keyedMessages().isEmpty())
         {
             send.queueId = send.namedQueueId;
@@ -69,10 +92,7 @@ final class KeyRoutes
                 message.keysBuffer(), message.keysOffset(), message.keysLength(), target.queueCount()));
             return true;
         }
-        if (null == routesByTopic.putIfAbsent(send.topic, NO_ROUTE))
-        {
-            routes.add(send.topic);
-        }
+        follow(send.topic);
 
         final KeyRoute route = routesByTopic.get(send.topic);
         if (route.isEmpty())
@@ -82,6 +102,56 @@ final class KeyRoutes
         final Queue queue = soleQueue(
             send, (message) -> route.queueOf(message.keysBuffer(), message.keysOffset(), message.keysLength()));
         return address(send, cluster.broker(queue.broker()), queue.queueId());
+    }
+
+    private boolean needsLookup(final Send send)
+    {
+        return LastValueQueue.KEY == mode && !routesByTopic.containsKey(send.topic) && send.hasKeys();
+    }
+
+    private void follow(final String topic)
+    {
+        if (null == routesByTopic.putIfAbsent(topic, NO_ROUTE))
+        {
+            routes.add(topic);
+        }
+    }
+
+    /** Query another broker of a topic whether it keeps last values, until one answers. */
+    private void lookUp(final String topic, final Broker silent)
+    {
+        final Runnable retry = () -> loop.after(RETRY_MS, () -> lookUp(topic, silent));
+        cluster.routeSoFar(topic, (code, route) ->
+        {
+            final List<Broker> others =
+                route.stream().map((info) -> cluster.broker(info.name())).filter((it) -> it != silent).toList();
+            if (others.isEmpty() && (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code))
+            {
+                onLookedUp(topic, false);
+                return;
+            }
+            others.stream().filter((other) -> !other.isAbsent()).findFirst().ifPresentOrElse((other) -> other.admin(
+                (admin) -> admin.describeLastValues(topic).maxKeys() > 0, (keepsLastValues, failure) ->
+                {
+                    if (null != failure && HeldSends.isOutage(Futures.code(failure)))
+                    {
+                        retry.run();
+                    }
+                    else
+                    {
+                        onLookedUp(topic, null == failure && keepsLastValues);
+                    }
+                }), retry);
+        });
+    }
+
+    private void onLookedUp(final String topic, final boolean keepsLastValues)
+    {
+        loop.after(SCAN_INTERVAL_MS, () -> lookedUp.remove(topic));
+        if (keepsLastValues)
+        {
+            follow(topic);
+        }
     }
 
     /** A batch is stored in one queue, so it is refused if its keys have several. */
@@ -118,7 +188,11 @@ final class KeyRoutes
     {
         if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            routesByTopic.put(topic, new KeyRoute(topic, brokers));
+            final KeyRoute former = routesByTopic.put(topic, new KeyRoute(topic, brokers));
+            if ((null == former || former.isEmpty()) && !brokers.isEmpty())
+            {
+                listeners.forEach((listener) -> listener.accept(topic));
+            }
         }
     }
 

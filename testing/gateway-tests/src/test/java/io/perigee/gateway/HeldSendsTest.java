@@ -1,6 +1,7 @@
 package io.perigee.gateway;
 
 import io.perigee.client.Admin;
+import io.perigee.client.KeyQueues;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.process.Await;
@@ -95,6 +96,29 @@ class HeldSendsTest extends AwayBrokerFixture
 
         assertEquals(1, fixture.notices("refused one-way request ").size());
         assertTrue(fixture.notices("refused one-way requests (send): 2").get(0).contains("the gateway stops"));
+    }
+
+    @Test
+    void shouldNotHoldALastValueWhoseKeyBelongsToAnotherBroker()
+    {
+        for (final String name : List.of("b0", SECOND))
+        {
+            try (Admin admin = fixture.client().admin(name))
+            {
+                admin.keepLastValues(topic, 100, 1024);
+            }
+        }
+        stopSecond();
+        fixture.restartGateway();
+        final List<String> keys = IntStream.range(0, 16).mapToObj((i) -> "key-" + i).toList();
+        final long atFirst = keys.stream().filter((key) -> KeyQueues.indexOf(key, queues.size()) < 2).count();
+
+        try (RawClient raw = new RawClient(address(SECOND)))
+        {
+            keys.forEach((key) -> raw.sendOneWay(send().with("i", "KEYS\1" + key).body(new byte[1])));
+            Await.until(() -> atFirst == storedAtFirst() && keys.size() - atFirst == waitingOneWaySends());
+        }
+        assertEquals(0, refusedOneWaySends());
     }
 
     private void sendOneWay(final RawClient raw, final int count, final int length)
