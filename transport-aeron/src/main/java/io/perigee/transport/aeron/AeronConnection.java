@@ -328,6 +328,12 @@ final class AeronConnection implements AutoCloseable
     /** Waits briefly for the lock if the conductor has it. */
     void remove(final long publicationId, final long subscriptionId)
     {
+        // Aeron closes all streams of a lost client, and holds the lock while they linger.
+        if (isLost)
+        {
+            return;
+        }
+
         if (NOT_NOW != publicationId)
         {
             aeron.asyncRemovePublication(publicationId);
