@@ -3,6 +3,7 @@ package io.perigee.broker.everything.check;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class BrokerLog
     private final Map<String, Long> snapshotPositions = new TreeMap<>();
     /** By the time of the first term on another host or after a reboot: how wrong a clock could be then. */
     private final TreeMap<Long, Long> bootErrorsMs = new TreeMap<>();
+    private final Map<String, Creation> creations = new HashMap<>();
     private int removedCount;
     private long clockErrorMs;
     private String lastBoot;
@@ -72,15 +74,18 @@ public final class BrokerLog
         clockErrorMs += Math.abs(stepMs);
     }
 
-    /** A timer that a service has set for an input is due now. */
-    public void onServiceTimer(final RecordView input, final long delayMs)
+    /** A timer that a service has set for an input is due now. Its ticks have no step from before their topic. */
+    public void onServiceTimer(final String ticks, final RecordView input, final long delayMs)
     {
-        checkDelay(checker.sends.identify(input), delayMs);
+        final Sent sent = checker.sends.identify(input);
+        final Creation creation = creations.get(ticks);
+        checkDelay(sent, sent.sentMs <= creation.timeMs ? delayMs - creation.clockErrorMs : delayMs);
     }
 
     public void onTopic(final int topicId, final String name, final long position)
     {
         topics.put(topicId, new StoredTopic(this, name, position));
+        creations.put(name, new Creation(checker.nowMs(), clockErrorMs));
     }
 
     /** Also of a deleted topic. */
@@ -253,5 +258,9 @@ public final class BrokerLog
         final long earlyMs = sent.sentMs + delayMs - checker.nowMs();
         checker.require(earlyMs <= bootErrorsMs.tailMap(sent.sentMs).values().stream().reduce(ROUNDING_MS, Long::sum),
             Verdict.EARLY, () -> "by " + earlyMs + " ms: " + sent);
+    }
+
+    private record Creation(long timeMs, long clockErrorMs)
+    {
     }
 }

@@ -265,7 +265,7 @@ final class ServiceHistory implements BrokerLog.Tap, Outputs
         {
             advance(message);
             timers.stream().filter((timer) -> timer.dueMs <= timeMs)
-                .forEach((timer) -> log.onServiceTimer(timer.input, timer.delayMs));
+                .forEach((timer) -> log.onServiceTimer(names.ticks(), timer.input, timer.delayMs));
             if (timers.removeIf((timer) -> timer.dueMs <= timeMs))
             {
                 model.onTime(timeMs, this);
