@@ -200,7 +200,35 @@ public final class JournalBackup
             {
                 copySegment(files, target, Math.min(end, copiedPosition + segmentLength));
             }
+            if (null != files.window())
+            {
+                mendFromWindow(files, target, end);
+            }
             return end;
+        }
+    }
+
+    /** Replace the copies of records that are damaged in their segments, and still intact in the tail window. */
+    private void mendFromWindow(final LogFiles files, final Path target, final long end)
+    {
+        final LogScanner scanner = new LogScanner(files);
+        scanner.seek(Math.max(firstPosition, end - segmentLength & -segmentLength));
+        while (!isStopped && scanner.cursor() < Math.min(end, windowPosition) && RecordDefect.NONE == scanner.next())
+        {
+            final long start = scanner.position() & -segmentLength;
+            if (scanner.isInWindow())
+            {
+                final long offset = scanner.position() - start;
+                final ByteBuffer record = ByteBuffer.allocate(scanner.length());
+                files.window().read(offset, record);
+                try (StorageFile copy = storageIo.open(target.resolve(PositionName.of(start))))
+                {
+                    copy.write(offset, record.flip());
+                    copy.force(offset, scanner.length());
+                }
+                // The next record is looked for in its segment first.
+                scanner.seek(scanner.cursor(), true, scanner.crc());
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,6 +33,7 @@ final class LogFiles implements SegmentSource, AutoCloseable
     private final OpenFiles others;
     private int segmentLength;
     private StorageFile window;
+    private long windowPosition;
 
     private LogFiles(final StorageIo storageIo)
     {
@@ -67,10 +69,13 @@ final class LogFiles implements SegmentSource, AutoCloseable
         return files;
     }
 
-    /** Find all segments, and open the tail window of the log. */
+    /** The log as the next start has it: that takes only records after the checkpoint from the tail window. */
     static LogFiles openAll(final StorageIo storageIo, final Path dataDirectory)
     {
+        final long checkpointPosition =
+            CheckpointInspection.read(storageIo, dataDirectory, new ArrayList<>()).checkpointPosition();
         final LogFiles files = open(storageIo, dataDirectory, 0);
+        files.windowPosition = checkpointPosition;
         files.openWindow(storageIo, dataDirectory);
         return files;
     }
@@ -166,6 +171,12 @@ final class LogFiles implements SegmentSource, AutoCloseable
     public StorageFile window()
     {
         return window;
+    }
+
+    @Override
+    public long windowPosition()
+    {
+        return windowPosition;
     }
 
     @Override

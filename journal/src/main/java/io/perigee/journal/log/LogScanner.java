@@ -125,14 +125,15 @@ public final class LogScanner
         {
             return RecordDefect.ABSENT;
         }
+        final boolean hasWindow = null != segments.window() && candidate >= segments.windowPosition();
         // Where one record was, the next one is likely to be.
-        if (isInWindow && RecordDefect.NONE == verify(segments.window(), offset, candidate))
+        if (isInWindow && hasWindow && RecordDefect.NONE == verify(segments.window(), offset, candidate))
         {
             return RecordDefect.NONE;
         }
         final StorageFile segment = segments.file(start);
         final RecordDefect defect = null == segment ? RecordDefect.UNREADABLE : verify(segment, offset, candidate);
-        isInWindow = RecordDefect.NONE != defect && null != segments.window() &&
+        isInWindow = RecordDefect.NONE != defect && hasWindow &&
             RecordDefect.NONE == verify(segments.window(), offset, candidate);
         return isInWindow ? RecordDefect.NONE : defect;
     }
@@ -293,7 +294,8 @@ public final class LogScanner
     private long search(final StorageFile file, final long start, final long from, final long to)
     {
         final int end = (int)Math.min(to - start, segments.segmentLength() - RecordLayout.HEADER_LENGTH + 1L);
-        int offset = (int)(from - start);
+        final long first = file == segments.window() ? Math.max(from, segments.windowPosition()) : from;
+        int offset = (int)Math.min(first - start, segments.segmentLength());
         while (null != file && offset < end)
         {
             open(file);

@@ -24,4 +24,10 @@ public interface SegmentSource
 
     /** The file of the {@link TailWindow}, which has records that are not in the segments yet; null without one. */
     StorageFile window();
+
+    /** Records before this position are not taken from the {@link #window()}. */
+    default long windowPosition()
+    {
+        return 0;
+    }
 }

@@ -257,6 +257,32 @@ class JournalBackupTest
     }
 
     @Test
+    void shouldReportDamageThatTheWindowHidesAndCopyTheIntactRecord()
+    {
+        final long position;
+        final long endPosition;
+        try (LogFixture fixture = new LogFixture(LogFixture.context(storageIo, SEGMENT_LENGTH)))
+        {
+            append(fixture, 0, 30);
+            makeSnapshot(fixture);
+            position = fixture.positions.get(45);
+            append(fixture, 50, 52);
+            endPosition = fixture.appender.appendPosition();
+        }
+        storageIo.flipBit(LogFixture.DIRECTORY.resolve("commitlog/" + PositionName.of(position & -SEGMENT_LENGTH)),
+            position % SEGMENT_LENGTH + RecordLayout.TERM_OFFSET, 1);
+
+        final JournalInspector source = new JournalInspector(storageIo, LogFixture.DIRECTORY);
+        final JournalReport report = source.verify(true, InspectionListener.NONE);
+        assertEquals(List.of(position), report.defects().stream().map(JournalDefect::position).toList());
+        assertEquals(endPosition, report.log().endPosition());
+        assertFalse(source.record(position).isValid());
+
+        assertEquals(List.of(), backup(InspectionListener.NONE).verification().defects());
+        assertTrue(new JournalInspector(storageIo, COPY).record(position).isValid());
+    }
+
+    @Test
     void shouldRejectTargetWithFiles()
     {
         new LogFixture(LogFixture.context(storageIo, SEGMENT_LENGTH)).close();
