@@ -237,12 +237,15 @@ class TransactionTest
         assertEquals(ErrorCode.RECORD_AWAITED, shop.commit(id));
         assertEquals(1, shop.list().size());
         LogAccess.of(fixture.broker()).repairs().giveUp();
-        fill(1);
+        for (int i = 0; i < 3; i++)
+        {
+            fixture.pause(SECONDS.toNanos(1));
+        }
 
-        assertEquals(ErrorCode.CORRUPT, shop.commit(id));
         assertEquals(List.of(), shop.list());
-        assertEquals(List.of(), read(TOPIC));
         assertTrue(fixture.errors.get(0).getMessage().contains("of the producer group shop is lost"));
+        assertEquals(ErrorCode.CORRUPT, shop.commit(id));
+        assertEquals(List.of(), read(TOPIC));
         fixture.errors.clear();
     }
 

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Has the parts that the requests of transactions share. By itself it reports overdue transactions, gives them up after
- * a limit of checks if there is one, and moves old half messages to the end of the log. Part of the sequencer.
+ * a limit of checks if there is one, ends those whose damaged message was given up, and moves old half messages to the
+ * end of the log. Part of the sequencer.
  */
 public final class TransactionCoordinator implements Feature.Timed, WaitingSpace.Holder
 {
@@ -39,7 +40,10 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
     private final TopicCoordinator topicCoordinator;
     private final TransactionCounters counters;
     private final HalfMessages halves;
+    private final CommitLog log;
     private long nextNs;
+    /** The result count of the log's repairs at which no open transaction was lost. */
+    private long checkedResultCount;
 
     public TransactionCoordinator(
         final BrokerContext ctx,
@@ -50,6 +54,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
         final TopicCoordinator topicCoordinator,
         final RecordLoader loader)
     {
+        this.log = log;
         this.writer = writer;
         this.table = table;
         this.topics = topics;
@@ -86,6 +91,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
     {
         schedule.restart(writer.clockMs(), writer.clock().steps());
         nextNs = nowNs;
+        checkedResultCount = -1;
 
         return true;
     }
@@ -106,6 +112,7 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
 
         final long nowMs = schedule.nowMs();
         schedule.reportOverdue(nowMs);
+        endLost();
         final long limitPosition = writer.appendPosition() + COPY_LENGTH;
         final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition);
         nextNs = count > 0 ? nowNs : nowNs + INTERVAL_NS;
@@ -123,6 +130,23 @@ public final class TransactionCoordinator implements Feature.Timed, WaitingSpace
     public long waitingLength(final User user)
     {
         return table.lengthBytes(user.id());
+    }
+
+    private void endLost()
+    {
+        final long resultCount = log.repairs().resultCount();
+        if (resultCount == checkedResultCount)
+        {
+            return;
+        }
+
+        boolean isChecked = true;
+        for (final Transaction open :
+            table.all().stream().filter((each) -> log.repairs().isGivenUp(each.position)).toList())
+        {
+            isChecked &= open.isEnding() || open.isMoving || records.endIfLost(open) >= 0;
+        }
+        checkedResultCount = isChecked ? resultCount : checkedResultCount;
     }
 
     /** They stay open while the broker has no room for the topic that gets them. */

@@ -99,6 +99,15 @@ final class TransactionWriter
         return RecordLoader.LOST == result ? end(open, TransactionOutcome.LOST) : result;
     }
 
+    /** End a transaction if its half message is lost; returns 0 if that is intact. */
+    long endIfLost(final Transaction open)
+    {
+        final int result = message.read(open.load(), open.position, false);
+        message.release();
+
+        return RecordLoader.LOST == result ? end(open, TransactionOutcome.LOST) : result;
+    }
+
     /** Have a half message brought into memory; returns 0 if it is there. */
     int prefetch(final Transaction open)
     {

@@ -142,6 +142,31 @@ class AwaitedRecordTest extends WaitingFixture
     }
 
     @Test
+    void shouldRepairEveryLostRecordOfAFileThatOneMemberHasRestored()
+    {
+        start(true);
+        final long awaited = prepare("awaited");
+        final long awaitedId = transactionId;
+        prepare("between");
+        final long lost = prepare("lost");
+        fill(3);
+        flipEverywhere(awaited + 97);
+        flipEverywhere(lost + 97);
+        set.replicas.forEach((replica) -> LogAccess.of(replica.broker()).repairs().request(lost));
+        assertAwaited(() -> client.admin().endTransaction(awaitedId, true));
+        awaitWait();
+
+        final SimulatedReplica follower = set.replicas.stream()
+            .filter((replica) -> !replica.notices.toString().contains("restore that file")).findFirst().orElseThrow();
+        flip(follower, awaited + 97);
+        flip(follower, lost + 97);
+        set.await(() -> set.replicas.stream().anyMatch((replica) ->
+            replica.notices.toString().contains("repaired the log from position " + lost)), "there is no repair");
+        client.admin().endTransaction(transactionId, true);
+        expect("lost");
+    }
+
+    @Test
     void shouldFailASearchInAnIndexThatWasRebuiltOverDamage()
     {
         start(false);

@@ -33,6 +33,12 @@ public interface LogRepairs
     {
     }
 
+    /** Whether an operator has given up the record at a position. It may have been restored since. */
+    default boolean isGivenUp(final long position)
+    {
+        return false;
+    }
+
     /** Rises after each repair. Data that was derived from a damaged part of the log is rebuilt then. */
     default long repairCount()
     {

@@ -14,10 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,8 +45,7 @@ class TransactionsCommandSystemTest implements TransactionListener
     @Test
     void shouldListShowAndEndTransactions(@TempDir final Path directory) throws MQClientException
     {
-        try (PerigeeServer server = Servers.launch(
-            Servers.context(directory).set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024).topic("orders", 1)))
+        try (PerigeeServer server = launch(directory))
         {
             nameServer = server.nameServer();
             leaveOpen("dropped", "kept");
@@ -75,6 +77,37 @@ class TransactionsCommandSystemTest implements TransactionListener
             assertTrue(run("sub orders --count 3").out().endsWith("fourth\n"));
             run("transactions commit").expect(2);
         }
+    }
+
+    @Test
+    void shouldCommitTheOthersAndNameTheDamagedOnes(@TempDir final Path directory) throws MQClientException, IOException
+    {
+        final List<String> ids;
+        try (PerigeeServer server = launch(directory))
+        {
+            nameServer = server.nameServer();
+            leaveOpen("first", "rots-early", "second", "rots-late", "third");
+            ids = run("transactions").out().lines().skip(1).map((row) -> row.strip().substring(0, 16)).toList();
+        }
+        final Path segment = directory.resolve("commitlog/00000000000000000000");
+        Files.writeString(segment, Files.readString(segment, ISO_8859_1).replace("rots-", "ROTS-"), ISO_8859_1);
+
+        try (PerigeeServer server = launch(directory))
+        {
+            nameServer = server.nameServer();
+            final String error = run("transactions commit --group shop --older-than 0s").expect(1).err();
+            assertTrue(error.contains("PG-2123") && error.contains("committed 3 of 5 "), error);
+            assertTrue(error.contains(ids.get(1) + ", " + ids.get(3)), error);
+            assertTrue(error.contains("transactions rollback ID") && error.contains("broker give-up "), error);
+            assertTrue(run("sub orders --count 3").out().matches("(?s).*first\n.*second\n.*third\n"));
+            assertTrue(run("transactions rollback --group shop --older-than 0s").out().matches("(?s).*back +2 +0\n"));
+        }
+    }
+
+    private static PerigeeServer launch(final Path directory)
+    {
+        return Servers.launch(
+            Servers.context(directory).set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024).topic("orders", 1));
     }
 
     private void leaveOpen(final String... bodies) throws MQClientException
