@@ -122,6 +122,12 @@ public final class DamageRepairs implements LogRepairs, Duty
     }
 
     @Override
+    public boolean isGivenUp(final long position)
+    {
+        return givenUp.contains(position);
+    }
+
+    @Override
     public long repairCount()
     {
         return repairCount;
@@ -413,6 +419,9 @@ public final class DamageRepairs implements LogRepairs, Duty
         damages.subMap(start + 1, end).clear();
         awaited.subMap(start, end).clear();
         lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
+        // A replica may have a restored file, and so the other lost records of the segment too.
+        Arrays.stream(lostPositions).filter((lost) -> segmentStart(start) == segmentStart(lost))
+            .forEach((lost) -> note(lost, nowNs));
         damage.isRequested = false;
         damage.dueNs = nowNs + timeoutNs;
         damage = null;

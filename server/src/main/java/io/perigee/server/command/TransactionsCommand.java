@@ -64,7 +64,7 @@ final class TransactionsCommand implements Callable<Integer>
         private Duration minAge;
     }
 
-    private record Counts(int ended, int younger)
+    private record Counts(int ended, int younger, List<Long> damaged)
     {
     }
 
@@ -152,6 +152,7 @@ final class TransactionsCommand implements Callable<Integer>
                 final Map<String, Counts> byBroker =
                     brokers.requestNamed((broker, admin) -> endGroup(broker, admin, group, selection.minAge, isCommit));
                 byBroker.forEach((broker, counts) -> table.row(broker, group, outcome, counts.ended, counts.younger));
+                checkNoneDamaged(brokers, byBroker);
                 explain(group, byBroker.values(), brokers.silent().isEmpty());
 
                 return table.text(options.isJson());
@@ -167,6 +168,27 @@ final class TransactionsCommand implements Callable<Integer>
                 new JsonText().beginObject().field("id", name).field("outcome", outcome).endObject().toString() :
                 outcome + " " + name;
         }));
+    }
+
+    private static void checkNoneDamaged(final BrokerAdmins brokers, final Map<String, Counts> byBroker)
+    {
+        final List<String> names =
+            byBroker.keySet().stream().filter((broker) -> !byBroker.get(broker).damaged.isEmpty()).toList();
+        if (names.isEmpty())
+        {
+            return;
+        }
+
+        final List<String> ids = names.stream().flatMap((broker) -> byBroker.get(broker).damaged.stream())
+            .map(HexFormat.of()::toHexDigits).toList();
+        final int ended = byBroker.values().stream().mapToInt(Counts::ended).sum();
+        final String sentence = "committed " + ended + " of " + (ended + ids.size()) +
+            " transactions, but not those whose message is damaged: " + String.join(", ", ids);
+        brokers.checkAllAnswered(sentence);
+        throw new CommandException(ErrorCode.RECORD_AWAITED, sentence,
+            "Start the replica or restore the file that the broker's log names, and commit again. Or end each with '" +
+            Terminal.COMMAND + " transactions rollback ID', or all with " + String.join(" and ",
+            names.stream().map((broker) -> "'" + Terminal.COMMAND + " broker give-up " + broker + "'").toList()) + ".");
     }
 
     private void explain(final String group, final Collection<Counts> counts, final boolean haveAllAnswered)
@@ -191,14 +213,39 @@ final class TransactionsCommand implements Callable<Integer>
         final List<TransactionInfo> all = admin.listTransactions(group, Integer.MAX_VALUE);
         final List<Long> old =
             all.stream().filter((open) -> open.ageMs() >= minAge.toMillis()).map(TransactionInfo::id).toList();
+        final List<Long> damaged = new ArrayList<>();
         for (int first = 0; first < old.size(); first += MAX_ENDS_IN_FLIGHT)
         {
-            final int ended = first;
+            final int ended = first - damaged.size();
             progress.printIfDue(() -> "broker " + broker + ": ended " + ended + " of " + old.size() + " transactions");
-            admin.endTransactions(old.subList(first, Math.min(old.size(), first + MAX_ENDS_IN_FLIGHT)), isCommit);
+            final List<Long> step = old.subList(first, Math.min(old.size(), first + MAX_ENDS_IN_FLIGHT));
+            if (!tryEnd(admin, step, isCommit))
+            {
+                // An end that is repeated succeeds again.
+                step.stream().filter((id) -> !tryEnd(admin, List.of(id), isCommit)).forEach(damaged::add);
+            }
         }
 
-        return new Counts(old.size(), all.size() - old.size());
+        return new Counts(old.size() - damaged.size(), all.size() - old.size(), damaged);
+    }
+
+    /** False if a damaged message stops a commit. One that waits for an absent replica never stops loading. */
+    private static boolean tryEnd(final Admin admin, final List<Long> ids, final boolean isCommit)
+    {
+        try
+        {
+            admin.endTransactions(ids, isCommit);
+            return true;
+        }
+        catch (final PerigeeException ex)
+        {
+            if (isCommit && List.of(ErrorCode.RECORD_AWAITED, ErrorCode.CORRUPT, ErrorCode.TRANSACTION_LOADING)
+                .contains(ex.code()))
+            {
+                return false;
+            }
+            throw ex;
+        }
     }
 
     /** The result of the one broker that has the transaction. */
@@ -217,6 +264,12 @@ final class TransactionsCommand implements Callable<Integer>
                 if (ErrorCode.ACCESS_DENIED == ex.code())
                 {
                     denials.add(ex);
+                }
+                else if (ErrorCode.CORRUPT == ex.code())
+                {
+                    throw new CommandException(ex.code(), "the transaction " + HexFormat.of().toHexDigits(id) +
+                        " has ended, because its damaged message was given up",
+                        "If its producer has committed, send the message again with '" + Terminal.COMMAND + " pub'.");
                 }
                 else if (ErrorCode.TRANSACTION_NOT_FOUND != ex.code())
                 {
