@@ -55,7 +55,7 @@ public final class ReaderGaps
 
         final ErrorCode reason = ErrorCode.of(report.status());
         final Place place = new Place(group, topic, report.queueId());
-        if (WaitingQueue.isReason(reason) && (waits.size() < MAX_WAITS || waits.containsKey(place)))
+        if (WaitingQueue.isReported(reason) && (waits.size() < MAX_WAITS || waits.containsKey(place)))
         {
             waits.put(place,
                 new Wait(new WaitingQueue(group, topic, place.queueId, report.queueOffset(), reason), nowNs));

@@ -47,7 +47,8 @@ public final class GapSkipping
         final int countBefore = skipCount;
         world.cluster.brokers.stream().map(world.checker::log).filter(BrokerLog::hasLostMessages).forEach((log) ->
             world.operator.attempt(log.broker, (admin) -> admin.listWaitingQueues().stream()
-            .filter((wait) -> !wait.group().isEmpty()).forEach((wait) -> skip(admin, log, wait))));
+            .filter((wait) -> !wait.group().isEmpty() && WaitingQueue.isReason(wait.reason()))
+            .forEach((wait) -> skip(admin, log, wait))));
 
         giveUpDamage();
         return skipCount > countBefore;

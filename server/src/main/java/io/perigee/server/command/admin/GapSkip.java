@@ -38,8 +38,9 @@ public record GapSkip(String group, String topic, boolean isForced)
         final Table table = new Table(brokers.column(), "QUEUE", "FROM=fromOffset", "TO=toOffset", "SKIPPED");
         final List<String> uncommitted = new ArrayList<>();
         final Map<String, List<Move>> moves = brokers.request((admin) -> skip(admin, uncommitted));
-        moves.forEach((broker, ofBroker) ->
-            ofBroker.forEach((move) -> table.row(broker, move.queueId, move.from, move.to, move.to - move.from)));
+        // The broker has no trace of lost messages, so their number is unknown.
+        moves.forEach((broker, ofBroker) -> ofBroker.forEach((move) ->
+            table.row(broker, move.queueId, move.from, move.to, move.endsLoss ? null : move.to - move.from)));
         final long queueCount = moves.values().stream().mapToLong(List::size).sum();
         final String result = "group '" + group + "' was moved in " + queueCount + " queues";
         brokers.checkAllAnswered(result);
@@ -85,7 +86,8 @@ public record GapSkip(String group, String topic, boolean isForced)
     private Map<Integer, WaitingQueue> lastingWaits(final Admin admin)
     {
         final List<WaitingQueue> waits = new ArrayList<>(admin.listWaitingQueues());
-        waits.removeIf((wait) -> !group.equals(wait.group()) || !topic.equals(wait.topic()));
+        waits.removeIf((wait) -> !group.equals(wait.group()) || !topic.equals(wait.topic()) ||
+            !WaitingQueue.isReason(wait.reason()));
         for (int i = 0; i < STALE_CHECKS && waits.stream().anyMatch((wait) -> isBehind(admin, wait)); i++)
         {
             LockSupport.parkNanos(CHECK_PAUSE_NS);

@@ -267,7 +267,7 @@ public final class Pulls
                 requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
             }
             stoppedLag += queue.isStopped() ? queue.lag() : 0;
-            if (WaitingQueue.isReason(queue.refusal()))
+            if (WaitingQueue.isReported(queue.refusal()))
             {
                 requests.reportWait(queue, gaps.group(), queue.refusal());
             }
