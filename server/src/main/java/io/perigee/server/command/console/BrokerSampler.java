@@ -166,6 +166,8 @@ final class BrokerSampler implements Agent
             new ArrayList<>(isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"));
         waits.stream().limit(isCurrent ? SHOWN_WAITS : 0).forEach((wait) -> lines.add(name + ": " + wait.describe()));
         content.expired().forEach((expired) -> lines.add(name + ": " + expired.describe()));
+        content.services().values().stream().filter((service) -> null != service.fault())
+            .forEach((service) -> lines.add(name + ": " + service.fault()));
         return new BrokerSample(name, table, storage, lines, content, !isCurrent);
     }
 

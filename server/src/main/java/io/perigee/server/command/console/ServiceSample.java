@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  * @param replayBytes      from there to the end of the log.
  * @param retentionPercent of the retention's time or length, whichever is more, that the snapshot has used; at
  *                         least 100 once retention has passed it.
+ * @param isExpired        whether retention has passed it.
  */
 record ServiceSample(
     String name,
@@ -38,8 +39,17 @@ record ServiceSample(
     Long manifestPosition,
     Long snapshotPosition,
     Long replayBytes,
-    Long retentionPercent)
+    Long retentionPercent,
+    boolean isExpired)
 {
+    /** One line with the command, if no instance runs and none can start; otherwise null. */
+    String fault()
+    {
+        return isExpired && instances.isEmpty() ? "service '" + name + "' cannot start, because retention has passed " +
+            "its snapshot; to give the missed inputs up, run: perigee groups skip " + name + "%instances --topic " +
+            name + "%progress" : null;
+    }
+
     /** By their names. */
     static Map<String, ServiceSample> readAll(
         final Admin admin,
@@ -77,7 +87,7 @@ record ServiceSample(
             final QueueOffsets range = orNull(() -> admin.queueOffsets(topic.name(), ServiceNames.MANIFEST_QUEUE));
             final boolean isRemoved = null != range && range.maxOffset() > 0 && range.minOffset() == range.maxOffset();
             return new ServiceSample(
-                name, instances, active, progressAgeMs, null, null, null, null, isRemoved ? 100L : null);
+                name, instances, active, progressAgeMs, null, null, null, null, isRemoved ? 100L : null, isRemoved);
         }
 
         // Reading a message takes a subscriber, so each manifest is read once.
@@ -88,8 +98,8 @@ record ServiceSample(
         final Admin.Storage storage = replica.storage();
         final Long percent = null == storage ? null : usedPercent(storage, ageMs(manifest), bytes);
 
-        return new ServiceSample(
-            name, instances, active, progressAgeMs, ageMs(manifest), manifest.position(), position, bytes, percent);
+        return new ServiceSample(name, instances, active, progressAgeMs, ageMs(manifest), manifest.position(), position,
+            bytes, percent, null != storage && bytes > storage.logLengthBytes());
     }
 
     private static ClientInfo active(final Admin admin, final TopicInfo progress, final String name)
