@@ -44,8 +44,13 @@ final class ConsumerLog
         this.group = group;
     }
 
-    void onGroupStarted(final MessageQueue queue, final long olderCount)
+    void onGroupStarted(final MessageQueue queue, final long queueOffset, final long olderCount)
     {
+        if (queueOffset > 0 && 0 == olderCount)
+        {
+            info("starts at offset " + queueOffset + " in " + name(queue) + " at " + queue.getBrokerName() +
+                ": retention has removed the earlier messages");
+        }
         if (!queue.getTopic().startsWith(Subscription.RETRY_TOPIC_PREFIX))
         {
             final long[] start =

@@ -175,7 +175,7 @@ final class QueueOwnership implements SubscriptionListener
     public void onGroupStarted(
         final String topic, final int queueId, final long queueOffset, final long olderCount)
     {
-        log.onGroupStarted(queue(topic, queueId), olderCount);
+        log.onGroupStarted(queue(topic, queueId), queueOffset, olderCount);
     }
 
     @Override

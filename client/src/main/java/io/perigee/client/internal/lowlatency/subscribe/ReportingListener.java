@@ -204,6 +204,11 @@ public final class ReportingListener implements SubscriptionListener
     @Override
     public void onGroupStarted(final String topic, final int queueId, final long queueOffset, final long olderCount)
     {
+        if (queueOffset > 0 && 0 == olderCount && !overrides(listener, "onGroupStarted"))
+        {
+            reporter.warn("the group starts at offset " + queueOffset + " in " + queue(topic, queueId) +
+                ": retention has removed the earlier messages");
+        }
         listener.onGroupStarted(topic, queueId, queueOffset, olderCount);
     }
 

@@ -448,6 +448,15 @@ class BrokerConsumerTest
     }
 
     @Test
+    void shouldLogTheOffsetOfAStartAfterRemovedMessages() throws Exception
+    {
+        agent();
+        final List<String> texts = warnings(() -> subscriber.listener.onGroupStarted(FakeSubscriber.TOPIC, 0, 20, 0));
+
+        assertTrue(texts.toString().contains("starts at offset 20 in queue 0 of TopicTest"), texts::toString);
+    }
+
+    @Test
     void shouldLogOnceWhereANewGroupStarts() throws Exception
     {
         agent();
