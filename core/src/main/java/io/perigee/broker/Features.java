@@ -79,8 +79,8 @@ final class Features
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES), tables.topics,
             (topicId, fromMs) -> new WaitingTimers(tables.timers, timerLoader, topicId, fromMs), ctx.signals());
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
-        final GroupCoordinator groups =
-            new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());
+        final GroupCoordinator groups = new GroupCoordinator(
+            ctx, writer, tables.groups, tables::waiting, tables.placements::hasLostBroker, uncommitted, log.logId());
         stepInputs = new StepOffsets(groups);
         final TopicCoordinator topics = new TopicCoordinator(
             ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));

@@ -17,6 +17,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.function.BiPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
@@ -42,6 +43,8 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     final UnsafeBuffer scratch = new UnsafeBuffer(new byte[ROW_LIMIT * GroupRecords.OFFSETS_ROW_LENGTH]);
     /** The owners of the term before may be alive, and keep their queues for their full timeouts from here on. */
     long termStartNs;
+    /** Tells for a topic and a time whether the offsets at one of its brokers were recently given up. */
+    final BiPredicate<String, Long> hasLostBroker;
     private final IntToLongFunction delayed;
     private final long logId;
     private final long intervalNs;
@@ -52,6 +55,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         final RecordWriter writer,
         final GroupTable groups,
         final IntToLongFunction delayed,
+        final BiPredicate<String, Long> hasLostBroker,
         final UncommittedMetadata uncommitted,
         final long logId)
     {
@@ -59,6 +63,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         this.writer = writer;
         this.groups = groups;
         this.delayed = delayed;
+        this.hasLostBroker = hasLostBroker;
         this.uncommitted = uncommitted;
         this.logId = logId;
         topics = groups.topics();

@@ -9,7 +9,10 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.nameserver.Placement;
 import io.perigee.nameserver.PlacementStore;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The committed placements. One owner.
@@ -20,11 +23,23 @@ import java.util.List;
  */
 public final class PlacementTable implements ReplicatedTable
 {
+    /** For this time after the removal of a broker, a group that looks new may have had its offsets there. */
+    private static final long DOUBT_MS = TimeUnit.HOURS.toMillis(1);
+
     private final PlacementStore store = new PlacementStore();
+    /** By topic, the store time of the last removal of one of its brokers. A snapshot does not have it. */
+    private final Map<String, Long> removalsMs = new HashMap<>();
 
     public PlacementStore store()
     {
         return store;
+    }
+
+    /** Whether a broker of a topic was removed a short time ago, and with it the offsets that groups had there. */
+    public boolean hasLostBroker(final String topic, final long nowMs)
+    {
+        final Long removalMs = removalsMs.get(topic);
+        return null != removalMs && nowMs - removalMs < DOUBT_MS;
     }
 
     @Override
@@ -34,8 +49,20 @@ public final class PlacementTable implements ReplicatedTable
         {
             final byte[] body = new byte[record.bodyLength()];
             record.buffer().getBytes(record.bodyOffset(), body);
-            Placement.decode(body).forEach(store.committed()::merge);
+            Placement.decode(body).forEach((placement) -> merge(placement, record.storeTimestampMs()));
         }
+    }
+
+    private void merge(final Placement placement, final long timeMs)
+    {
+        if (placement.isMembership() && placement.hasEnded() && store.committed().isNews(placement))
+        {
+            removalsMs.values().removeIf((removalMs) -> timeMs - removalMs >= DOUBT_MS);
+            store.committed().all().stream()
+                .filter((held) -> held.brokerName().equals(placement.brokerName()) && !held.hasEnded())
+                .forEach((held) -> removalsMs.put(held.topicName(), timeMs));
+        }
+        store.committed().merge(placement);
     }
 
     @Override

@@ -34,6 +34,8 @@ final class MissedStarts
 
     private final Map<TopicSubscription, StartReading> ownReadings = new HashMap<>();
     private final Map<String, TopicStart> otherReadings = new LinkedHashMap<>();
+    /** The broker for which a topic waits. It outlasts a session, because that broker may be removed meanwhile. */
+    private final Map<TopicSubscription, String> awaitedBrokers = new HashMap<>();
     private final ClientContext context;
     private final BrokerSession session;
     private final SubscriberProxy requests;
@@ -83,7 +85,22 @@ final class MissedStarts
         {
             return Result.GAP;
         }
-        return null == other || others.hasWholeRoute(topic.name()) && null == other.silentBroker() ?
+        if (null == other)
+        {
+            return Result.NO_GAP;
+        }
+        return others.hasWholeRoute(topic.name()) ? checkSilence(topic, other) : Result.AWAITS_OTHER_BROKER;
+    }
+
+    /** A broker that leaves the route without an answer may have had the offsets of the group. */
+    private Result checkSilence(final TopicSubscription topic, final TopicStart other)
+    {
+        final String awaited = awaitedBrokers.get(topic);
+        if (null != awaited && !other.expects(awaited))
+        {
+            return Result.GAP;
+        }
+        return null == awaitedBrokers.compute(topic, (key, former) -> other.silentBroker()) ?
             Result.NO_GAP : Result.AWAITS_OTHER_BROKER;
     }
 
