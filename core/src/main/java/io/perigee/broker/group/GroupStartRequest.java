@@ -76,7 +76,9 @@ final class GroupStartRequest extends QueueRequest
         isUndated = null != stored && stored.timeMs() <= clock.gapEndMs();
         offsetsAgeMs = null == group ? 0 : group.committedIn(coordinator.topics.byId(topicId))
             .mapToLong((offset) -> ageMs(offset.sinceMs, backMs)).max().orElse(0);
-        startAgeMs = null == committed ? 0 : ageMs(committed.sinceMs(), backMs);
+        // Any group may have been at a removed broker since long.
+        startAgeMs = coordinator.hasLostBroker.test(coordinator.topics.nameOf(topicId), nowMs) ? Long.MAX_VALUE :
+            null == committed ? 0 : ageMs(committed.sinceMs(), backMs);
         final long removedMs = Math.min(nowMs, coordinator.writer.removedUntilMs());
         removedUntilMs = 0 == removedMs ? 0 : Math.min(nowMs, removedMs + clock.forwardSinceMs(removedMs));
         if (GroupStartAction.READ == action)

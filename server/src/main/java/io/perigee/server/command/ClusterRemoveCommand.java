@@ -81,7 +81,9 @@ final class ClusterRemoveCommand implements Callable<Integer>
             terminal.out().println(client.isJson() ?
                 new JsonText().beginObject().field("removed", name).endObject() :
                 "removed broker " + name + ". The keys of its topics now move to other queues, and its messages are " +
-                "not read. If it is started with its data, it waits for 'cluster resume'.");
+                "not read. The offsets of its groups are given up: a group without offsets elsewhere counts as new " +
+                "after an hour, and then skips what retention has removed. If it is started with its data, it waits " +
+                "for 'cluster resume'.");
             return ExitCode.OK;
         }
     }
