@@ -149,7 +149,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A reader of {{ $labels.topic }} waits at missing messages ({{ $labels.cause }})."
-          description: "To give them up, run: perigee groups skip {{ $labels.group }} --topic {{ $labels.topic }}"
+          description: >-
+            To give them up, run: perigee groups skip {{ $labels.group }} --topic {{ $labels.topic }}
+            (for the cause away, start the broker that is away, or run: perigee cluster remove NAME)
       - alert: PerigeeMessagesSkipped
         expr: |
           increase(perigee_reader_skipped_messages_total{group!=""}[1d]) > 0

@@ -311,7 +311,8 @@ public enum ErrorCode
     /** The long poll ended without a message. */
     LONG_POLL_EXPIRED(2103, "no message arrived during the long poll", "Pull again."),
     /** A crash or restore removed messages that were read. */
-    OFFSET_MOVED(2104, "messages that were read were removed by a crash or restore", "Continue at the next offset."),
+    OFFSET_MOVED(2104, "a crash or restore has removed messages that the client had fetched",
+        "Continue at the next offset."),
     /** The client stopped the pull. */
     PULL_STOPPED(2105, "the pull was stopped", "Pull again."),
     /** The message at that offset is damaged. */
