@@ -155,7 +155,14 @@ public final class BrokerGroups
             .thenCompose((joined) -> newGroups.isOlderThanRemoved(
             group, broker, queue.topic(), (silent) -> onSilent(silent, group, queue.topic(), needsAll)))
             .thenCompose((isOlder) ->
-            isOlder ? queue(owner, group, queue).startAt(0) : completedFuture(range.minOffset())));
+            isOlder ? queue(owner, group, queue).startAt(0) : startAfterRemoved(group, queue, range.minOffset())));
+    }
+
+    private CompletableFuture<Long> startAfterRemoved(final String group, final QueueName queue, final long offset)
+    {
+        reportLoss(group + " starts in " + queue, "group " + group + " starts at offset " + offset + " in " + queue +
+            ": retention has removed the earlier messages");
+        return completedFuture(offset);
     }
 
     private void onSilent(final String silent, final String group, final String topic, final boolean needsAll)

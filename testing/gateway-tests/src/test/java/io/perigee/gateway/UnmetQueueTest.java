@@ -53,6 +53,7 @@ class UnmetQueueTest
             assertTrue(refused.remark().contains("perigee groups skip " + consumer.group), refused.remark());
 
             assertEquals(ResultCode.SUCCESS, popInOrder(consumer, "new").code());
+            assertEquals(1, fixture.notices("group new starts at offset ").size());
             assertEquals(ResultCode.POLLING_TIMEOUT, popInOrder(consumer, "popping").code());
             assertEquals(0, admin.committedOffset("popping", consumer.topic, 0));
         }
@@ -90,6 +91,28 @@ class UnmetQueueTest
                 Await.until(() -> "0".equals(consumer.raw.call(query).text("offset", "")));
                 Await.until(() -> ResultCode.SUCCESS == popInOrder(consumer, "popping").code());
             }
+        }
+    }
+
+    @Test
+    void shouldLetAGroupWaitWhoseOffsetsWereAtARemovedBroker(@TempDir final Path data) throws Exception
+    {
+        try (GatewayFixture fixture = fixture();
+            RawConsumer consumer = new RawConsumer(fixture);
+            Admin admin = fixture.client().admin(fixture.brokerName()))
+        {
+            try (PerigeeServer second = PerigeeServer.launch(fixture.secondBroker(data).topic(consumer.topic, 1)))
+            {
+                fixture.awaitSecondBroker(second);
+                readAtSecondBroker(fixture, consumer.topic, consumer.group);
+            }
+            removeFirstMessages(consumer, admin);
+            admin.removeBroker("second");
+
+            consumer.join("CONSUME_PASSIVELY");
+            lock(consumer);
+            final Command start = consumer.raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET));
+            assertEquals("0", start.text("offset", ""));
         }
     }
 
