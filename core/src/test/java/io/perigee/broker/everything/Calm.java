@@ -51,13 +51,14 @@ final class Calm
 
     void run()
     {
+        if (world.takeoverNs > world.simulation.nowNs())
+        {
+            // The successor then reads the backlog of its new queues.
+            world.pass(world.takeoverNs - world.simulation.nowNs() + MAX_SILENCE_NS);
+        }
         world.note(() -> "CALM");
         world.isCalm = true;
         minTripNs = world.cluster.swarm.ringCapacity() <= SMALLEST_RING ? 2 * TRIP_NS : TRIP_NS;
-        if (world.takeoverNs > world.simulation.nowNs())
-        {
-            minTripNs += world.takeoverNs - world.simulation.nowNs();
-        }
         for (int i = 0; i < WAVES; i++)
         {
             world.pass(world.random.nextLong(MAX_SILENCE_NS >> 2 * world.random.nextInt(4)));
