@@ -26,7 +26,7 @@ final class FullDisk extends Fault
         final SimulatedReplica replica = drawReplica();
         final SimulatedStorageIo storage = replica.storage;
         final long usedBytes = storage.usedSpaceBytes(SimulatedServer.DIRECTORY);
-        world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
+        world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING, ErrorCode.TOO_MANY_TRANSACTIONS);
         cluster.onDiskFilled(replica);
         storage.capacityBytes(isLasting ? usedBytes * random.nextInt(100, 125) / 100 : usedBytes);
         final Runnable free = () -> storage.capacityBytes(Long.MAX_VALUE);

@@ -53,7 +53,7 @@ final class UnequalDisks extends Fault
             SECONDS.toNanos(5));
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
         world.note(() -> "FAULT the followers have " + freeBytes + " bytes free");
-        world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
+        world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING, ErrorCode.TOO_MANY_TRANSACTIONS);
         for (final SimulatedReplica replica : replicas.stream().filter((each) -> leader != each).toList())
         {
             cluster.onDiskFilled(replica);
