@@ -194,8 +194,9 @@ public final class JournalBackup
         try (LogFiles files = LogFiles.open(storageIo, from, segmentLength))
         {
             final LogReport written = findEnd(files, checkpoint, copiedPosition);
-            final long end =
-                isWindowAtRest() ? followWindow(files, written) : Math.max(copiedPosition, written.endPosition());
+            // The last valid record may be followed by damaged ones that were durable.
+            final long writtenEnd = Math.max(written.endPosition(), checkpoint.durablePosition());
+            final long end = Math.max(writtenEnd, isWindowAtRest() ? followWindow(files, written) : copiedPosition);
             while (!isStopped && copiedPosition < end)
             {
                 copySegment(files, target, Math.min(end, copiedPosition + segmentLength));

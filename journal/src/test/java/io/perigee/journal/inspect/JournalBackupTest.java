@@ -257,6 +257,22 @@ class JournalBackupTest
     }
 
     @Test
+    void shouldReportDamageOfTheLastRecord()
+    {
+        try (LogFixture fixture = new LogFixture(LogFixture.context(storageIo, SEGMENT_LENGTH)))
+        {
+            append(fixture, 0, 30);
+            makeSnapshot(fixture);
+            final long position = fixture.positions.get(fixture.positions.size() - 1);
+            storageIo.flipBit(LogFixture.DIRECTORY.resolve("commitlog/" + PositionName.of(position & -SEGMENT_LENGTH)),
+                position % SEGMENT_LENGTH + RecordLayout.TERM_OFFSET, 1);
+
+            assertEquals(List.of(position), backup(InspectionListener.NONE).verification().defects().stream()
+                .map(JournalDefect::position).toList());
+        }
+    }
+
+    @Test
     void shouldReportDamageThatTheWindowHidesAndCopyTheIntactRecord()
     {
         final long position;
