@@ -50,6 +50,8 @@ final class Outage extends Fault
         readers = scene.workloads().stream().filter((each) -> each.trips() > 0).map((each) -> each.process)
             .filter((process) -> process.hasConsumer || process.subscribers().findAny().isPresent())
             .distinct().toList();
+        // A consumer that has not yet returned from an earlier fault has written its warning already.
+        awaitConsumers();
         world.checker.risks.addAll(FaultKind.CRASH.risks());
         final SimulatedReplica replica = world.any(replicas.stream()
             .filter((each) -> Topology.SLAVES != cluster.topology || !cluster.isWriter(each)).toList());
@@ -63,7 +65,12 @@ final class Outage extends Fault
         world.network.heal();
         await("has not returned to the leader or master", (each) -> ErrorCode.OK == each.fault() &&
             replicas.stream().anyMatch((writer) -> cluster.isWriter(writer) && isAt(each, writer)));
-        // Classic consumers do not show their replica.
+        awaitConsumers();
+    }
+
+    /** Classic consumers do not show their replica. */
+    private void awaitConsumers()
+    {
         world.pass(readers.stream().anyMatch((reader) -> reader.hasConsumer) ? MAX_DURATION_NS : 0);
     }
 
