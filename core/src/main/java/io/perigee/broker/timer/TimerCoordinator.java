@@ -64,8 +64,6 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     private long resultCount;
     /** From when timers overtake the one that waits for a repair; the largest number while none does. */
     private long overtakeMs;
-    /** Whether the cursor has yet to pass the due timers, which may have overtaken it, also in an earlier term. */
-    private boolean isCatchingUp;
 
     public TimerCoordinator(
         final BrokerContext ctx,
@@ -325,7 +323,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         final long endPosition = writer.appendPosition() + LENGTH_PER_CYCLE;
         int count = 0;
         while (count < TIMERS_PER_CYCLE && writer.appendPosition() < endPosition && writer.hasWindow() &&
-            (takeFirst() || mayMove() && mover.step()))
+            (takeFirst() || !records.isOvertaking && mover.step()))
         {
             count++;
         }
@@ -371,16 +369,8 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         overtakeMs = Long.MAX_VALUE;
         recallCount = 0;
         countedRecalls = 0;
-        isCatchingUp = true;
         records.rewind();
         queue.begin(records.cursor, mayHaveTimers);
-    }
-
-    /** A timer that has overtaken the cursor is delivered, and needs no copy. A full disk cannot wait for that. */
-    private boolean mayMove()
-    {
-        isCatchingUp = isCatchingUp && queue.nextDueMs() <= clock.timeMs();
-        return !records.isOvertaking && (!isCatchingUp || writer.isStorageLimited() || writer.isMajorityFull());
     }
 
     /** A repair holds the cursor; returns whether the timers have waited long enough to continue without it. */

@@ -53,7 +53,7 @@ class EverythingSimulationTest
     /** Later timers overtake a lost one until it is given up, and retention then wants their segments. */
     @ParameterizedTest
     @ValueSource(longs = {2, 7})
-    void shouldNotMoveTimersThatHaveOvertaken(final long seed)
+    void shouldDeliverMovedTimersThatHaveOvertakenOnce(final long seed)
     {
         final Plan plan = Plan.draw(seed, Plan.parse("ONE_BROKER,DELAY,DAMAGE,RETENTION,CRASH"), true);
 

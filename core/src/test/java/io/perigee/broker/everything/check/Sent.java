@@ -93,6 +93,13 @@ public final class Sent
         return isStored() && records.get(0).isRemoved && current().isWaiting();
     }
 
+    /** Whether its newest record in a topic is in a queue. */
+    public boolean hasEntered(final String topicName)
+    {
+        final Stored newest = last((record) -> !record.isTakenBack && record.topic.name.equals(topicName));
+        return null != newest && !newest.isWaiting();
+    }
+
     /** Also true if a fault has taken it back since. */
     public boolean wasStored()
     {

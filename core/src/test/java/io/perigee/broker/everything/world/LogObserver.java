@@ -173,6 +173,12 @@ public final class LogObserver
             // The copy of a long message that was recalled has no payload, and delivers nothing.
             checker.note(() -> log.broker + " commits a remnant @" + position);
         }
+        else if (RecordType.TIMER_COPY == record.type() && checker.sends.identify(record).hasEntered(
+            log.topicName(record.topicId())))
+        {
+            // A timer that has overtaken a damaged one is moved with its recall until the cursor passes both.
+            checker.note(() -> log.broker + " commits the copy of a delivered timer @" + position);
+        }
         else if (Stored.WAITING == offset || !log.isTapped(record, position))
         {
             log.onRecord(checker.sends.identify(record), record.topicId(), record.queueId(), offset, position);
