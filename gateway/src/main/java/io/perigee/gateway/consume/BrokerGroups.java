@@ -167,10 +167,12 @@ public final class BrokerGroups
 
     private void onSilent(final String silent, final String group, final String topic, final boolean needsAll)
     {
-        final ErrorCode code = ErrorCode.BROKER_AWAY;
+        final boolean isNamed = !NewGroups.UNKNOWN_BROKER.equals(silent);
+        final ErrorCode code = isNamed ? ErrorCode.BROKER_AWAY : ErrorCode.ROUTE_INCOMPLETE;
         final boolean waits = needsAll && !skipsGaps;
         final String line = "group " + group + (waits ? " waits at" : " continues after") + " removed messages of " +
-            topic + ", and broker " + silent + " may have earlier offsets of it (" + code.label() + ").";
+            topic + ", and " + (isNamed ? "broker " + silent : "another broker") + " may have earlier offsets of it (" +
+            code.label() + ").";
         if (waits)
         {
             final String refusal = line + " " + code.hint().replace("NAME", silent);

@@ -33,6 +33,8 @@ final class NewGroups
     /** A client's query times out after 5 s. */
     private static final long ANSWER_TIMEOUT_MS = 2_000;
     private static final int MAX_REMEMBERED = 65_536;
+    /** In place of the brokers that only a whole route names. */
+    static final String UNKNOWN_BROKER = "";
 
     /** The oldest first. */
     private final Map<Key, Start> starts = new LinkedHashMap<>();
@@ -78,13 +80,17 @@ final class NewGroups
     CompletableFuture<Boolean> isOlderThanRemoved(
         final String group, final Broker broker, final String topic, final Consumer<String> onSilent)
     {
-        final TreeSet<String> silent = new TreeSet<>();
+        final TreeSet<String> silent = new TreeSet<>(List.of(UNKNOWN_BROKER));
         return brokers.apply(broker).session().start(group, topic).thenCompose((own) ->
         {
             final CompletableFuture<Boolean> isOlder = new CompletableFuture<>();
             loop.after(ANSWER_TIMEOUT_MS, () -> isOlder.complete(false));
             cluster.route(topic, (code, route) ->
             {
+                if (ErrorCode.OK == code)
+                {
+                    silent.remove(UNKNOWN_BROKER);
+                }
                 route.stream().map(BrokerInfo::name).filter((name) -> !name.equals(broker.name())).forEach(silent::add);
                 CompletableFuture.allOf(route.stream().filter((info) -> !info.isAway()).map(BrokerInfo::name).distinct()
                     .map((name) -> brokers.apply(cluster.broker(name)).session().start(group, topic)

@@ -188,11 +188,7 @@ abstract class AwayBrokerFixture
 
     String address(final String broker)
     {
-        try (RawClient raw = fixture.rawNameServer())
-        {
-            return raw.call(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO)).json()
-                .object("brokerAddrTable").object(broker).object("brokerAddrs").text("0");
-        }
+        return fixture.brokerAddress(broker);
     }
 
     void startSecond()

@@ -201,10 +201,15 @@ public final class GatewayFixture implements AutoCloseable
 
     public String brokerAddress()
     {
+        return brokerAddress(brokerName());
+    }
+
+    public String brokerAddress(final String broker)
+    {
         try (RawClient raw = rawNameServer())
         {
             return raw.call(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO)).json()
-                .object("brokerAddrTable").object(brokerName()).object("brokerAddrs").text("0");
+                .object("brokerAddrTable").object(broker).object("brokerAddrs").text("0");
         }
     }
 

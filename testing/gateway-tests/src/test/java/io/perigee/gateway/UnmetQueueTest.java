@@ -10,6 +10,7 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.journal.JournalContext;
 import io.perigee.process.Await;
 import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -116,11 +117,38 @@ class UnmetQueueTest
         }
     }
 
+    @Test
+    void shouldLetOrderlyClientsWaitForAWholeRoute(@TempDir final Path data) throws Exception
+    {
+        try (GatewayFixture fixture = fixture();
+            RawConsumer consumer = new RawConsumer(fixture);
+            PerigeeServer second = PerigeeServer.launch(small(fixture.secondBroker(data)).topic(consumer.topic, 1)))
+        {
+            fixture.awaitSecondBroker(second);
+            consumer.raw.close();
+            consumer.raw = new RawClient(fixture.brokerAddress("second"));
+            try (Admin admin = fixture.client().admin("second"))
+            {
+                removeFirstMessages(consumer, admin);
+            }
+            fixture.server().close();
+
+            final Command refused = popInOrder(consumer, "popping");
+
+            assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, refused.code());
+            assertTrue(refused.remark().contains("may have earlier offsets"), refused.remark());
+        }
+    }
+
     private static GatewayFixture fixture()
     {
-        return new GatewayFixture((server) -> server.set(JournalContext.SEGMENT_LENGTH, 1 << 20)
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10).set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20)
-            .set(JournalContext.RETENTION_LENGTH, 4L << 20), (gateway) -> {});
+        return new GatewayFixture(UnmetQueueTest::small, (gateway) -> {});
+    }
+
+    private static PerigeeServerContext small(final PerigeeServerContext server)
+    {
+        return server.set(JournalContext.SEGMENT_LENGTH, 1 << 20).set(BrokerContext.MAX_MESSAGE_LENGTH, 256 << 10)
+            .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 20).set(JournalContext.RETENTION_LENGTH, 4L << 20);
     }
 
     private static void removeFirstMessages(final RawConsumer consumer, final Admin admin)
