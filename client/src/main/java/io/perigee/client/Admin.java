@@ -390,8 +390,9 @@ public interface Admin extends AutoCloseable
     void resetOffsetsByTime(String group, String topic, long timestampMs);
 
     /**
-     * List the queues whose readers {@linkplain Subscription#skipGaps(boolean) wait at missing messages}. A wait is
-     * listed within a second, and for up to 5 s after its end.
+     * List the queues whose readers {@linkplain Subscription#skipGaps(boolean) wait at missing messages}, or for a
+     * broker that may have the offsets of their group. A wait is listed within a second, and for up to 5 s after its
+     * end.
      */
     List<WaitingQueue> listWaitingQueues();
 

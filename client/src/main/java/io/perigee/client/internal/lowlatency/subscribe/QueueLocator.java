@@ -272,7 +272,7 @@ final class QueueLocator
             else if (null == silent)
             {
                 refusals.refuse(queue, ErrorCode.ROUTE_INCOMPLETE, "another broker may have earlier offsets of the " +
-                    "group; check the NameServers, or choose the start here with 'perigee groups reset-offset'");
+                    "group; check that the NameServers run");
             }
             else
             {
@@ -289,7 +289,7 @@ final class QueueLocator
     private void reportSilent(final QueueSubscription queue, final String broker)
     {
         refusals.refuse(queue, ErrorCode.BROKER_AWAY, "broker " + broker + " may have earlier offsets of the group; " +
-            "start it, or choose the start here with 'perigee groups reset-offset'");
+            "start it, or run 'perigee cluster remove " + broker + "'");
     }
 
     /** The retention of a slave may have removed messages that its master still has. */
