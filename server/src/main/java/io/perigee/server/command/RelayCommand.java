@@ -3,12 +3,11 @@ package io.perigee.server.command;
 import io.perigee.client.Bookmark;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.lowlatency.admin.DefaultAdmin;
+import io.perigee.client.internal.lowlatency.admin.KeyMoveCheck;
 import io.perigee.client.internal.lowlatency.relay.Relay;
 import io.perigee.client.internal.lowlatency.relay.RelayFault;
 import io.perigee.client.internal.lowlatency.relay.RelaySetup;
 import io.perigee.client.internal.lowlatency.relay.Reset;
-import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.ConfigFile;
@@ -193,7 +192,7 @@ final class RelayCommand implements Callable<Integer>
     {
         try (Relay relay = new Relay(setup, reset); HttpEndpoint http = endpoint.start(terminal))
         {
-            relay.creationCheck((topic) -> checkCreation(setup, topic));
+            relay.creationCheck((topic) -> KeyMoveCheck.checkCreation(setup.target(), setup.targetBroker(), topic));
             final RelayRun run = new RelayRun(terminal, setup, relay, otherSources);
             if (null != reset)
             {
@@ -213,14 +212,6 @@ final class RelayCommand implements Callable<Integer>
             terminal.out().flush();
             Systemd.notifyReady(terminal.err());
             run.copy();
-        }
-    }
-
-    private static void checkCreation(final RelaySetup setup, final String topic)
-    {
-        try (DefaultAdmin target = new DefaultAdmin(setup.target(), setup.targetBroker(), Connection.ANY_REPLICA, null))
-        {
-            target.checkCreation(topic);
         }
     }
 

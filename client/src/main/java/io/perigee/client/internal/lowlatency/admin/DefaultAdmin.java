@@ -129,8 +129,7 @@ public final class DefaultAdmin implements Admin
         return forceCreateTopic(topic, queueCount);
     }
 
-    /** Throws KEYS_WOULD_MOVE if the creation of a topic would add this broker to last values. */
-    public void checkCreation(final String topic)
+    void checkCreation(final String topic)
     {
         new KeyMoveCheck(context, calls).checkCreation(this, NameChecks.checkTopic(topic));
     }

@@ -37,6 +37,15 @@ public final class KeyMoveCheck implements TopicRoutes.Listener
         this.calls = calls;
     }
 
+    /** Throws KEYS_WOULD_MOVE if the creation of a topic at a broker would move the keys of last values. */
+    public static void checkCreation(final ClientContext context, final String broker, final String topic)
+    {
+        try (DefaultAdmin admin = new DefaultAdmin(context, broker, Connection.ANY_REPLICA, null))
+        {
+            admin.checkCreation(topic);
+        }
+    }
+
     /**
      * Whether a broker has last values whose keys can move. As at the broker, each former message counts. False if the
      * topic is missing or hidden.
