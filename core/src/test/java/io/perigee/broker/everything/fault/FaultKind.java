@@ -93,7 +93,7 @@ public enum FaultKind
     {
         return switch (this)
         {
-            case LOAD_PEAK, UNEQUAL_DISKS, SHORT_RETENTION, BROKER_ADDED, BROKER_REMOVED -> 0.6;
+            case LOAD_PEAK, UNEQUAL_DISKS, SHORT_RETENTION, BROKER_ADDED -> 0.6;
             case PROMOTION -> 1.3;
             default -> 1;
         };
