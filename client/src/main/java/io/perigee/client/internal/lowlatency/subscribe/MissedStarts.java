@@ -34,7 +34,7 @@ final class MissedStarts
 
     private final Map<TopicSubscription, StartReading> ownReadings = new HashMap<>();
     private final Map<String, TopicStart> otherReadings = new LinkedHashMap<>();
-    /** The broker for which a topic waits. It outlasts a session, because that broker may be removed meanwhile. */
+    /** By topic, the broker that it waits for. Entries outlast a session, so a removal during a reconnect counts. */
     private final Map<TopicSubscription, String> awaitedBrokers = new HashMap<>();
     private final ClientContext context;
     private final BrokerSession session;
