@@ -14,6 +14,7 @@ import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.PlaceParser.PositionConverter;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.settings.Unit;
@@ -102,7 +103,9 @@ final class BrokerCommand implements Callable<Integer>
         description = "When the group acknowledges: durable, replicated or leader. Default: durable.")
     private AckLevel level;
 
-    @Option(names = "--accept-loss-from", paramLabel = "POSITION", description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
+    @Option(
+        names = "--accept-loss-from", paramLabel = "POSITION", converter = PositionConverter.class,
+        description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
     private Long acceptLossFrom;
 
     BrokerCommand(final Terminal terminal)

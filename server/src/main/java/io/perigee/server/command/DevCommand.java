@@ -13,6 +13,7 @@ import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.console.ConsoleOptions;
 import io.perigee.server.command.console.ConsoleServer;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.PlaceParser.PositionConverter;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +58,9 @@ final class DevCommand implements Callable<Integer>
             "Default: 9876.")
     private Integer port;
 
-    @Option(names = "--accept-loss-from", paramLabel = "POSITION", description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
+    @Option(
+        names = "--accept-loss-from", paramLabel = "POSITION", converter = PositionConverter.class,
+        description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
     private Long acceptLossFrom;
 
     @Option(

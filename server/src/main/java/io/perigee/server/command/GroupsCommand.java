@@ -11,10 +11,13 @@ import io.perigee.server.command.admin.GapSkip;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
+import io.perigee.server.command.admin.PlaceCheck;
 import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.admin.ServiceSkip;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -157,13 +160,16 @@ final class GroupsCommand implements Callable<Integer>
         @Option(names = "--topic", paramLabel = "T", required = true, description = "Topic that it consumes.")
         final String topic,
         @Option(
-            names = "--to", paramLabel = "WHERE", required = true, converter = QueueStart.Converter.class,
-            description = "earliest, latest, an offset, or a time such as 2026-11-22T18:31:16Z, which is the first " +
+            names = "--to", paramLabel = "WHERE", required = true,
+            description = "earliest, latest, an offset, or " + PlaceParser.TIMES + ", which is the first " +
                 "message stored from then on.")
-        final QueueStart target)
+        final Place target)
     {
-        return options.request(
-            terminal, topic, (brokers) -> new OffsetReset(group, topic, target).apply(brokers, options.isJson()));
+        return options.request(terminal, topic, (brokers) ->
+        {
+            new PlaceCheck(brokers, topic, List.of()).check(target);
+            return new OffsetReset(group, topic, QueueStart.of(target)).apply(brokers, options.isJson());
+        });
     }
 
     @Command(

@@ -18,6 +18,7 @@ import io.perigee.server.command.print.RecordText;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.OutputOptions;
+import io.perigee.server.terminal.PlaceParser.PositionConverter;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
@@ -120,10 +121,12 @@ final class JournalCommand implements Runnable
         @Mixin final OutputOptions output,
         @Parameters(paramLabel = "DIR", description = DIRECTORY_DESCRIPTION) final Path directory,
         @Option(
-            names = "--at", paramLabel = "POSITION",
+            names = "--at", paramLabel = "POSITION", converter = PositionConverter.class,
             description = "Position in the log, in bytes, as printed by errors and other verbs.")
         final Long position,
-        @Option(names = "--from", paramLabel = "POSITION", description = "Print all records from this position on.")
+        @Option(
+            names = "--from", paramLabel = "POSITION", converter = PositionConverter.class,
+            description = "Print all records from this position on.")
         final Long fromPosition,
         @Option(names = "--hex", description = "Also print the bytes.") final boolean isHex)
     {
@@ -186,7 +189,7 @@ final class JournalCommand implements Runnable
         @Parameters(paramLabel = "DIR", description = "The data directory; its broker must be stopped.")
         final Path directory,
         @Option(
-            names = "--accept-loss-from", paramLabel = "POSITION",
+            names = "--accept-loss-from", paramLabel = "POSITION", converter = PositionConverter.class,
             description = "Give up the log from the position that a refused upgrade has named.")
         final Long acceptLossFrom) throws IOException
     {

@@ -4,6 +4,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.input.ArgumentFiles;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.ShutdownHook;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.SimilarNames;
@@ -25,6 +27,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -162,6 +165,8 @@ public final class PerigeeCommand implements Runnable
             .setResourceBundle(ServerOptions.descriptions())
             .setCommandName(name)
             .registerConverter(Path.class, TypedText::expandHome)
+            .registerConverter(Instant.class, (text) -> PlaceParser.local().time(text))
+            .registerConverter(Place.class, (text) -> PlaceParser.local().place(text))
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpWidth(HELP_WIDTH)
             .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))

@@ -14,10 +14,11 @@ import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.InputFile;
 import io.perigee.server.terminal.LineReader;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.server.terminal.TimeConverter;
 import io.perigee.settings.TypedText;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -124,8 +124,8 @@ final class PubCommand implements Callable<Integer>
     private Integer delayLevel;
 
     @Option(
-        names = "--deliver-at", paramLabel = "TIME", converter = TimeConverter.class,
-        description = "Deliver each message at a time such as 2026-11-22T18:31:16Z.")
+        names = "--deliver-at", paramLabel = "TIME", converter = DueTimeConverter.class,
+        description = "Deliver each message at a time like 17:30, 2026-11-22T18:31:16Z or +10m.")
     private Instant deliveryTime;
 
     @Option(names = "--quiet", description = "Print only the summary.")
@@ -190,8 +190,7 @@ final class PubCommand implements Callable<Integer>
         }
         else if (null != deliveryTime)
         {
-            template.delay(Delay.AT, Math.max(0, TimeUnit.MILLISECONDS.convert(
-                Duration.between(Instant.EPOCH, deliveryTime))));
+            template.delay(Delay.AT, Math.max(0, deliveryTime.toEpochMilli()));
         }
     }
 
@@ -275,5 +274,15 @@ final class PubCommand implements Callable<Integer>
         final LineReader reader = isWhole() ? LineReader.ofWhole(in, maxLengthBytes) :
             isRaw ? new LineReader(in, maxLengthBytes) : LineReader.ofText(in, maxLengthBytes);
         return new LineInput(reader, null == keySeparator ? null : keySeparator.replace("\\t", "\t"), warnings);
+    }
+
+    /** Parses the value of {@code --deliver-at}. */
+    static final class DueTimeConverter implements ITypeConverter<Instant>
+    {
+        @Override
+        public Instant convert(final String text)
+        {
+            return PlaceParser.local().dueTime(text);
+        }
     }
 }

@@ -9,9 +9,9 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.MessageSearch;
 import io.perigee.server.command.print.QueryResultTable;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.server.terminal.TimeConverter;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,12 +64,12 @@ final class QueryCommand implements Callable<Integer>
     private Integer count;
 
     @Option(
-        names = "--begin", paramLabel = "TIME", converter = TimeConverter.class,
+        names = "--begin", paramLabel = "TIME",
         description = "With --key: messages that were stored at this time or later.")
     private Instant begin;
 
     @Option(
-        names = "--end", paramLabel = "TIME", converter = TimeConverter.class,
+        names = "--end", paramLabel = "TIME",
         description = "With --key: messages that were stored at this time or earlier.")
     private Instant end;
 
@@ -98,6 +98,10 @@ final class QueryCommand implements Callable<Integer>
         checkGoesWith("--count", null != count, "--key", null != what.key);
         checkGoesWith("--begin", null != begin, "--key", null != what.key);
         checkGoesWith("--end", null != end, "--key", null != what.key);
+        if (null != begin && null != end && begin.isAfter(end))
+        {
+            throw new ParameterException(spec.commandLine(), "--begin " + begin + " is after --end " + end);
+        }
         if (null != count && (count < 1 || count > Admin.MAX_FOUND))
         {
             throw new ParameterException(
@@ -226,9 +230,9 @@ final class QueryCommand implements Callable<Integer>
         private String id;
 
         @Option(
-            names = "--time", paramLabel = "TIME", required = true, converter = TimeConverter.class,
-            description = "For each queue the first message that was stored at this time or later, such as " +
-                "2026-11-22T18:31:16.956Z, -10m, or milliseconds since 1970.")
+            names = "--time", paramLabel = "TIME", required = true,
+            description = "For each queue the first message that was stored at this time or later: " +
+                PlaceParser.TIMES + ", or milliseconds since 1970.")
         private Instant time;
     }
 }

@@ -8,14 +8,15 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
-import io.perigee.server.command.admin.QueueStart;
+import io.perigee.server.command.admin.PlaceCheck;
 import io.perigee.server.command.message.GainedBrokers;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.message.TypedPatterns;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.server.terminal.TimeConverter;
 import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,9 +24,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -59,10 +60,10 @@ final class ReadOptions
     private String topic;
 
     @Option(
-        names = "--from", paramLabel = "WHERE", converter = QueueStart.ReadConverter.class, defaultValue = "earliest",
-        description = "earliest, latest, a time such as 2026-11-22T18:31:16Z or -10m, an offset of each queue, or -N " +
+        names = "--from", paramLabel = "WHERE", converter = StartConverter.class, defaultValue = "earliest",
+        description = "earliest, latest, " + PlaceParser.TIMES + ", an offset of each queue, or -N " +
             "for the last N messages of each queue. Default: ${DEFAULT-VALUE}.")
-    private QueueStart from;
+    private Place from;
 
     @Option(
         names = "--until", paramLabel = "end|TIME", converter = EndConverter.class,
@@ -117,6 +118,11 @@ final class ReadOptions
         {
             throw new ParameterException(spec.commandLine(), "--queue is at least 0, not " + queueIds);
         }
+        if (null != from.time() && null != untilMs && from.time().toEpochMilli() > untilMs)
+        {
+            throw new ParameterException(spec.commandLine(),
+                "--from " + from.time() + " is after --until " + Instant.ofEpochMilli(untilMs));
+        }
         if (hasGroup && from.lastCount() > 0)
         {
             throw new ParameterException(spec.commandLine(),
@@ -169,6 +175,7 @@ final class ReadOptions
         {
             brokerNames = brokers.areSeveral() ?
                 brokers.request((admin) -> admin.describeTopic(topic)).keySet() : Set.copyOf(brokers.names());
+            new PlaceCheck(brokers, topic, queueIds).check(from);
             final Map<TopicReader.Queue, Long> starts = from.lastCount() > 0 ? offsets(brokers, this::start) : Map.of();
             if (readsLastValues &&
                 brokers.request((admin) -> admin.describeLastValues(topic).maxKeys()).containsValue(0))
@@ -373,6 +380,16 @@ final class ReadOptions
         }
     }
 
+    /** Parses the value of {@code --from}. */
+    static final class StartConverter implements ITypeConverter<Place>
+    {
+        @Override
+        public Place convert(final String text)
+        {
+            return PlaceParser.local().placeOrLast(text);
+        }
+    }
+
     /**
      * Parses a time in milliseconds since the epoch; the end of the topic is {@link TopicReader#NEVER}.
      */
@@ -381,25 +398,8 @@ final class ReadOptions
         @Override
         public Long convert(final String text)
         {
-            // An operator who writes a number means an offset, as in --from.
-            if (text.matches("-?\\d+"))
-            {
-                throw invalid(text);
-            }
-            try
-            {
-                return "end".equalsIgnoreCase(text) ?
-                    TopicReader.NEVER : new TimeConverter().convert(text).toEpochMilli();
-            }
-            catch (final TypeConversionException ex)
-            {
-                throw invalid(text);
-            }
-        }
-
-        private static TypeConversionException invalid(final String text)
-        {
-            return new TypeConversionException("'" + text + "' is not end, or " + TimeConverter.EXAMPLES);
+            return PlaceParser.named(text).filter(Place.LATEST::equals).isPresent() ?
+                TopicReader.NEVER : PlaceParser.local().time(text, "end, or ").toEpochMilli();
         }
     }
 }

@@ -18,9 +18,11 @@ import io.perigee.server.metrics.RelayMetrics;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.server.terminal.TimeConverter;
+import io.perigee.settings.TypedText;
 import io.perigee.transport.aeron.AeronClientContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -37,7 +39,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The verb {@code relay}: copies topics to another broker until it is stopped, or moves the bookmark of such a copy.
@@ -261,19 +262,31 @@ final class RelayCommand implements Callable<Integer>
     static final class ResetConverter implements ITypeConverter<Reset>
     {
         @Override
-        public Reset convert(final String text)
+        public Reset convert(final String typed)
+        {
+            final String text = TypedText.unquote(typed);
+            if (Reset.CURRENT.toString().equalsIgnoreCase(text))
+            {
+                return Reset.CURRENT;
+            }
+            if (text.matches("\\d+(:\\d+){3}"))
+            {
+                return Reset.to(bookmark(text));
+            }
+            return PlaceParser.named(text).map((end) -> Place.EARLIEST.equals(end) ? Reset.EARLIEST : Reset.LATEST)
+                .orElseGet(() -> Reset.toTime(
+                PlaceParser.local().time(text, "earliest, latest, current, a bookmark, or ").toEpochMilli()));
+        }
+
+        private static Bookmark bookmark(final String text)
         {
             try
             {
-                return Stream.of(Reset.EARLIEST, Reset.LATEST, Reset.CURRENT)
-                    .filter((named) -> named.toString().equalsIgnoreCase(text)).findAny()
-                    .orElseGet(() -> text.matches("\\d+(:\\d+){3}") ?
-                    Reset.to(Bookmark.parse(text)) : Reset.toTime(new TimeConverter().convert(text).toEpochMilli()));
+                return Bookmark.parse(text);
             }
-            catch (final PerigeeException | TypeConversionException ex)
+            catch (final PerigeeException ex)
             {
-                throw new TypeConversionException(
-                    "'" + text + "' is not earliest, latest, current, a bookmark, or " + TimeConverter.EXAMPLES);
+                throw new TypeConversionException(ex.getMessage());
             }
         }
     }

@@ -253,7 +253,11 @@ class CommandSystemTest
         assertEquals(
             "    0      0     1         1          0    1", run(ExitCode.OK, with(reset, "0")).lines().get(1));
         assertEquals(
-            "    0      0     1         1          1    0", run(ExitCode.OK, with(reset, "99")).lines().get(1));
+            "    0      0     1         1          1    0", run(ExitCode.OK, with(reset, "1")).lines().get(1));
+        run(ExitCode.OK, with(reset, "start"));
+        assertTrue(run(ExitCode.FAILED, with(reset, "99")).err().startsWith("error PG-2102: offset 99 is past"));
+        assertTrue(run(ExitCode.FAILED, with(reset, "+1h")).err().contains("is in the future"));
+        assertEquals("a\n", run(ExitCode.OK, "sub", "moved", "--group", "mover", "--until", "end", "--raw").out());
         assertTrue(run(ExitCode.USAGE, with(reset, "-1")).err()
             .startsWith("error PG-0003: invalid value for option '--to': '-1' is not earliest, latest, an offset"));
         assertTrue(run(ExitCode.FAILED, "groups", "reset-offset", "nobody", "--topic", "moved", "--to", "0").err()

@@ -231,6 +231,13 @@ class ManyBrokersCommandSystemTest extends TwoBrokersFixture
             "b2          0      0     0         0          0    0",
             "b2          1      0     2         2          0    2"),
             run(ExitCode.OK, "groups", "reset-offset", "g", "--topic", "orders", "--to", "earliest").lines());
+
+        // Only one queue of b2 reaches these offsets.
+        assertEquals(
+            List.of("three"), run(ExitCode.OK, "sub", "orders", "--from", "1", "--until", "end", "--raw").lines());
+        run(ExitCode.OK, "sub", "orders", "--from", "2", "--until", "end");
+        assertTrue(run(ExitCode.FAILED, "groups", "reset-offset", "g", "--topic", "orders", "--to", "3").err()
+            .contains("Write an offset up to 2,"));
     }
 
     private void shouldAlterAndDrain()

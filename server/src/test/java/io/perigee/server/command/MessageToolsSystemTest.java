@@ -58,7 +58,7 @@ class MessageToolsSystemTest
             .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);
         List.of("headers", "timed", "future", "merged", "replayed", "delays")
             .forEach((topic) -> context.topic(topic, 1));
-        List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
+        List.of("last", "many", "recorded", "placed", "short").forEach((topic) -> context.topic(topic, 3));
         context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("asked", 2).topic("wide", 1024);
         server = Servers.launch(context);
     }
@@ -235,6 +235,34 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldReadFromTheTimesThatItPrints()
+    {
+        run("a\n", "pub placed");
+        pass(2);
+        run("b\n", "pub placed");
+        final long timeMs = times("placed").get(1);
+
+        assertEquals("b\n", run("sub placed --raw --until end --from @" + timeMs));
+        assertEquals("a\n", run("sub placed --raw --from 2020-01-05 --until " + timeMs));
+        assertRefused(ExitCode.USAGE, "sub placed --from " + timeMs, "or @" + timeMs + " for the time");
+    }
+
+    @Test
+    void shouldRefuseStartPastTheEndOfAllChosenQueues()
+    {
+        run("a\nb\nc\n", "pub short --queue 0");
+        run("d\n", "pub short --queue 1");
+
+        assertEquals("c\n", run("sub short --from 2 --until end --raw"));
+        assertEquals("", run("sub short --from offset:3 --until end --raw"));
+        assertRefused(ExitCode.FAILED, "sub short --from 4", "PG-2102: offset 4 is past the end of each queue");
+        assertRefused(ExitCode.FAILED, "sub short --from 2 --queue 1 --until end", "Write an offset up to 1,");
+        assertRefused(ExitCode.FAILED, "sub short --from 2 --queue 7", "no queue 7");
+        assertRefused(ExitCode.FAILED, "sub short --from +1h --until end", "is in the future");
+        assertRefused(ExitCode.FAILED, "replay short --to sink --from 4", "PG-2102");
+    }
+
+    @Test
     void shouldWaitForTimeInFuture()
     {
         run("a\n", "pub future");
@@ -320,6 +348,15 @@ class MessageToolsSystemTest
         "pub t x --key k --key-separator : | --key and --key-separator exclude each other",
         "sub t --from -3 --group g | --from -3 does not go with --group",
         "sub t --until 17 | '17' is not end, or a time like",
+        "sub t --until start | 'start' is not end, or a time like",
+        "sub t --from 0943 | '0943' may be an offset or a time",
+        "sub t --from -1h --until -2h | is after --until",
+        "query --topic t --key k --begin now --end yesterday | is after --end",
+        "query --topic t --time 01/05/2027 | may start with the day or with the month",
+        "pub t x --deliver-at 0943 | '0943' is not a time like",
+        "relay t --reset 0943 | '0943' is not earliest, latest, current, a bookmark, or a time like",
+        "relay t --reset 1:1:99999999999999999999:0 | bookmark",
+        "journal dump d --at 09:30 | '09:30' is not a position in the log",
         "sub t -f %y | '%y' is no field or escape",
         "sub t -f %v{rot13} | '%v{rot13}' is no field or escape",
         "sub t -f 100% | '%' is no field or escape",
@@ -332,6 +369,12 @@ class MessageToolsSystemTest
 
         assertEquals(ExitCode.USAGE, result.exitCode());
         assertTrue(result.err().contains(sentence), result.err());
+    }
+
+    private static void assertRefused(final int exitCode, final String command, final String text)
+    {
+        final String err = Commands.runAt(server.nameServer(), command.split(" ")).expect(exitCode).err();
+        assertTrue(err.contains(text), err);
     }
 
     private static List<Long> times(final String topic)

@@ -105,10 +105,10 @@ class PerigeeCommandTest
     @Test
     void shouldRejectInvalidStartPoint()
     {
-        for (final String from : new String[]{"middle", "-1x", "2026-11-22"})
+        for (final String from : new String[]{"middle", "-1x", "2026-11"})
         {
             assertUsageError("invalid value for option '--from': '" + from +
-                "' is not earliest, latest, an offset, -N, or a time like 2026-11-22T18:31:16Z or -10m",
+                "' is not earliest, latest, an offset, -N, or a time like 09:30, 2026-11-22T18:31:16Z or -10m",
                 "See 'perigee sub --help'.", "sub", "demo", "--from", from);
         }
     }
