@@ -255,7 +255,7 @@ class MessageToolsSystemTest
 
         assertEquals("c\n", run("sub short --from 2 --until end --raw"));
         assertEquals("", run("sub short --from offset:3 --until end --raw"));
-        assertRefused(ExitCode.FAILED, "sub short --from 4", "PG-2102: offset 4 is past the end of each queue");
+        assertRefused(ExitCode.FAILED, "sub short --from 4 --until end", "PG-2102: offset 4 is past the end");
         assertRefused(ExitCode.FAILED, "sub short --from 2 --queue 1 --until end", "Write an offset up to 1,");
         assertRefused(ExitCode.FAILED, "sub short --from 2 --queue 7", "no queue 7");
         assertRefused(ExitCode.FAILED, "sub short --from +1h --until end", "is in the future");
