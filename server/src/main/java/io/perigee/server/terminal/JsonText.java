@@ -89,6 +89,11 @@ public final class JsonText
         return name(name).value(value);
     }
 
+    public int length()
+    {
+        return text.length();
+    }
+
     @Override
     public String toString()
     {

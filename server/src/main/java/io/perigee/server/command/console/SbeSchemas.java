@@ -6,12 +6,10 @@ import io.perigee.server.terminal.Failures;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.xml.sax.InputSource;
-import uk.co.real_logic.sbe.ir.Ir;
-import uk.co.real_logic.sbe.ir.Token;
-import uk.co.real_logic.sbe.json.JsonTokenListener;
 import uk.co.real_logic.sbe.otf.OtfHeaderDecoder;
-import uk.co.real_logic.sbe.otf.OtfMessageDecoder;
 import uk.co.real_logic.sbe.xml.IrGenerator;
+import uk.co.real_logic.sbe.xml.Message;
+import uk.co.real_logic.sbe.xml.MessageSchema;
 import uk.co.real_logic.sbe.xml.ParserOptions;
 import uk.co.real_logic.sbe.xml.XmlSchemaParser;
 
@@ -19,8 +17,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -29,7 +29,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class SbeSchemas
 {
-    private final List<Ir> schemas;
+    /** Among the files of one schema: the oldest that is as new as the message, or else the newest. */
+    private static final Comparator<Match> BEST_FIRST = Comparator.comparing((Match match) -> null == match.template())
+        .thenComparing((match) -> match.schema.version() < match.version)
+        .thenComparing((match) -> Math.abs(match.schema.version() - match.version));
+
+    private final List<Schema> schemas;
 
     SbeSchemas(final List<Path> files)
     {
@@ -45,57 +50,11 @@ final class SbeSchemas
     Map<String, String> decode(final byte[] body, final int maxLength)
     {
         final DirectBuffer buffer = new UnsafeBuffer(body);
-        for (final Ir schema : schemas)
-        {
-            final OtfHeaderDecoder header = new OtfHeaderDecoder(schema.headerStructure());
-            final List<Token> tokens = template(schema, header, buffer);
-            if (null != tokens)
-            {
-                final String name = tokens.get(0).name();
-                try
-                {
-                    return Map.of("template", name, "fields", fields(tokens, header, buffer, maxLength));
-                }
-                catch (final CommandException ex)
-                {
-                    return Map.of("template", name, "error", ex.getMessage());
-                }
-                catch (final RuntimeException ignore)
-                {
-                    return Map.of("template", name, "error", "the body does not match the template of its header");
-                }
-            }
-        }
-
-        return null;
+        return schemas.stream().map((schema) -> schema.match(buffer)).filter(Objects::nonNull).min(BEST_FIRST)
+            .map((match) -> match.decode(buffer, maxLength)).orElse(null);
     }
 
-    private static List<Token> template(final Ir schema, final OtfHeaderDecoder header, final DirectBuffer body)
-    {
-        try
-        {
-            return body.capacity() >= header.encodedLength() && schema.id() == header.getSchemaId(body, 0) ?
-                schema.getMessage(header.getTemplateId(body, 0)) : null;
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // A field of 32 bits is no valid id.
-            return null;
-        }
-    }
-
-    private static String fields(
-        final List<Token> tokens, final OtfHeaderDecoder header, final DirectBuffer body, final int maxLength)
-    {
-        final StringBuilder text = new StringBuilder();
-        final int end = OtfMessageDecoder.decode(body, header.encodedLength(), header.getSchemaVersion(body, 0),
-            header.getBlockLength(body, 0), tokens, new BoundedListener(text, maxLength));
-        body.checkLimit(end);
-
-        return text.toString();
-    }
-
-    private static Ir read(final Path file)
+    private static Schema read(final Path file)
     {
         if (!Files.isRegularFile(file) || !Files.isReadable(file))
         {
@@ -109,8 +68,9 @@ final class SbeSchemas
             SchemaBudget.check(file);
             final ParserOptions options = ParserOptions.builder().xIncludeAware(true).stopOnError(true)
                 .errorPrintStream(new PrintStream(errors, true, UTF_8)).build();
+            final MessageSchema schema = XmlSchemaParser.parse(new InputSource(file.toUri().toString()), options);
 
-            return new IrGenerator().generate(XmlSchemaParser.parse(new InputSource(file.toUri().toString()), options));
+            return new Schema(schema, new OtfHeaderDecoder(new IrGenerator().generate(schema).headerStructure()));
         }
         catch (final Exception ex)
         {
@@ -120,41 +80,48 @@ final class SbeSchemas
         }
     }
 
-    /** The listener of SBE allocates whatever the lengths and counts in a body ask for. */
-    private static final class BoundedListener extends JsonTokenListener
+    private record Schema(MessageSchema schema, OtfHeaderDecoder header)
     {
-        private final StringBuilder text;
-        private final int maxLength;
-
-        private BoundedListener(final StringBuilder text, final int maxLength)
+        /** Null if the body does not start with a header of this schema. */
+        Match match(final DirectBuffer body)
         {
-            super(text);
-            this.text = text;
-            this.maxLength = maxLength;
-        }
-
-        @Override
-        public void onBeginGroup(final Token token, final int groupIndex, final int numInGroup)
-        {
-            checkRoom(0);
-            super.onBeginGroup(token, groupIndex, numInGroup);
-        }
-
-        @Override
-        public void onVarData(
-            final Token field, final DirectBuffer buffer, final int index, final int length, final Token type)
-        {
-            buffer.boundsCheck(index, length);
-            checkRoom(length);
-            super.onVarData(field, buffer, index, length, type);
-        }
-
-        private void checkRoom(final int length)
-        {
-            if ((long)text.length() + length > maxLength)
+            try
             {
-                throw new CommandException(
-                    ErrorCode.LIMIT_REACHED, "the decoded message is longer than " + maxLength + " characters");
+                return body.capacity() < header.encodedLength() || schema.id() != header.getSchemaId(body, 0) ? null :
+                    new Match(schema, header.getTemplateId(body, 0), header.getSchemaVersion(body, 0),
+                    header.getBlockLength(body, 0));
+            }
+            catch (final IllegalStateException ignore)
+            {
+                // A field of 32 bits is too large for a header.
+                return null;
+            }
+        }
+    }
+
+    private record Match(MessageSchema schema, int templateId, int version, int blockLength)
+    {
+        Message template()
+        {
+            return schema.getMessage(templateId);
+        }
+
+        Map<String, String> decode(final DirectBuffer body, final int maxLength)
+        {
+            final Message template = template();
+            if (null == template)
+            {
+                return Map.of("template", "template " + templateId, "error", "the message of version " + version +
+                    " has the template " + templateId + ", which the schema of version " + schema.version() + " lacks");
+            }
+            try
+            {
+                return Map.of("template", template.name(),
+                    "fields", new SbeReader(schema, body, version, maxLength).read(template.fields(), blockLength));
+            }
+            catch (final CommandException ex)
+            {
+                return Map.of("template", template.name(), "error", ex.getMessage());
             }
         }
     }

@@ -51,10 +51,36 @@ class SbeSchemasTest
     void shouldNotAllocateWhatBodiesAskFor()
     {
         assertTrue(error(order.putInt(Orders.ACCOUNT_OFFSET, Integer.MAX_VALUE).array()).contains("does not match"));
+        assertEquals("the decoded message is longer than 1000 characters",
+            error(Orders.order(7, "AAPL", 100, "x".repeat(MAX_LENGTH)).array()));
+    }
 
-        // Entries of no length, which all read the same bytes.
-        order.putShort(Orders.LEGS_OFFSET, (short)0).putShort(Orders.LEGS_OFFSET + 2, (short)65_000);
-        assertTrue(error(order.array()).contains("longer than 1000"));
+    @Test
+    void shouldNameWhatDoesNotFit()
+    {
+        final String start = "the message of version 0 does not match the schema of version 0: ";
+        assertEquals(start + "the body has 3 bytes left for the data account, which needs 4",
+            error(Arrays.copyOf(order.array(), order.capacity() - 1)));
+        assertEquals(start + "the field quantity ends past its block of 3 bytes",
+            error(order.putShort(Orders.LEGS_OFFSET, (short)3).array()));
+        assertEquals(start + "the field side ends past its block of 12 bytes",
+            error(order.putShort(0, (short)12).array()));
+        assertEquals("the message of version 0 has the template 9, which the schema of version 0 lacks",
+            error(order.putShort(2, (short)9).array()));
+    }
+
+    @Test
+    void shouldChooseAmongTheVersionsOfOneSchema(@TempDir final Path directory) throws IOException
+    {
+        final Path newer = Files.writeString(directory.resolve("newer.xml"),
+            Files.readString(Orders.SCHEMA).replace("version=\"0\"", "version=\"2\"").replace("NewOrder", "Newer"));
+        final SbeSchemas both = new SbeSchemas(List.of(newer, Orders.SCHEMA));
+
+        for (short version = 0; version < 4; version++)
+        {
+            assertEquals(0 == version ? "NewOrder" : "Newer",
+                both.decode(order.putShort(Orders.SCHEMA_ID_OFFSET + 2, version).array(), MAX_LENGTH).get("template"));
+        }
     }
 
     @Test
