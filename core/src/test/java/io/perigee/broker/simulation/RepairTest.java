@@ -1,10 +1,12 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.ReplicaRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +100,23 @@ class RepairTest extends WaitingFixture
         send("plain", 0);
         other.isHeld = false;
         expect("plain", "delayed");
+    }
+
+    @Test
+    void shouldRepairASlaveFromAnotherSlaveThroughTheirMaster()
+    {
+        start(false);
+        ((ReplicaSet)set).add(ReplicaRole.SLAVE, (ctx) -> {});
+        final long position = send("plain", 0);
+        fill(3);
+        set.awaitEqualLogs();
+        damage(writer, position);
+        damage(other, position);
+
+        LogAccess.of(other.broker()).repairs().request(position);
+        awaitNotice(other, "repaired the log");
+
+        assertFalse(other.notices.toString().contains("no other replica has it"), other.notices::toString);
     }
 
     @Test
