@@ -78,6 +78,29 @@ class RelayTest extends ClientFixture
     }
 
     @Test
+    void shouldNameAllMissingTopicsAndCommandsAtOnce()
+    {
+        client.context().set(ClientContext.ADMIN_TOKEN, "");
+        final Relay relay = start("fills", "quotes");
+        assertTrue(relay.status().fault().cause().endsWith("fills; quotes"), relay.status().fault()::cause);
+
+        broker.admin().createTopic("fills", 7);
+        broker.admin().createTopic("quotes", 2);
+        run(10 * TAKEOVER_MS);
+        assertTrue(relay.status().fault().cause().endsWith("run 'perigee topics create fills --queues 7' there once, " +
+            "then 'perigee topics create quotes --queues 2', then 'perigee topics create b0%bookmark --queues 1', " +
+            "then 'perigee topics last-values b0%bookmark --max-keys 2 --max-length 512'"),
+            relay.status().fault()::cause);
+
+        target.admin().createTopic("fills", 7);
+        target.admin().createTopic("quotes", 2);
+        target.admin().createTopic("b0%bookmark", 1);
+        target.admin().keepLastValues("b0%bookmark", 2, 512);
+        run(10 * TAKEOVER_MS);
+        assertNull(relay.status().fault());
+    }
+
+    @Test
     void shouldRebuildOriginalsFromAnArchive()
     {
         isArchive = true;

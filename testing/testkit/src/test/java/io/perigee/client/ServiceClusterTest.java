@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -81,9 +82,12 @@ class ServiceClusterTest
     {
         final Path user = Path.of("risk.pem");
         grant(cluster, List.of("orders"), List.of());
-        assertDenied("'read' for counter%", () -> start(user, ""));
+        Stream.of("ticks", "snapshots", "progress")
+            .forEach((topic) -> assertDenied("'read' for counter%" + topic, () -> start(user, "")));
         grant(cluster, List.of("orders", "counter%*"), List.of("counter%*"));
-        assertDenied("perigee topics create counter%", () -> start(user, ""));
+        assertDenied("run 'perigee topics create counter%ticks --queues 1' there once, then " +
+            "'perigee topics create counter%snapshots --queues 1', then " +
+            "'perigee topics create counter%progress --queues 2'", () -> start(user, ""));
 
         start(null, "").close();
         final Publisher orders = connect(null).addPublisher("orders", 0);

@@ -63,8 +63,7 @@ public final class TopicCalls
     public static Call<TopicInfo> createOwn(final String topic, final int maxAutoQueues)
     {
         return create(topic, 1, 0).handle((first) ->
-            ErrorCode.NOT_AUTHORIZED != first.status() && ErrorCode.ACCESS_DENIED != first.status() ? Call.done(first) :
-            create(topic, AUTOMATIC, maxAutoQueues)
+            !SetupNeeds.isMissingRight(first.status()) ? Call.done(first) : create(topic, AUTOMATIC, maxAutoQueues)
             .handle((second) -> Call.done(ErrorCode.TOPIC_NOT_FOUND == second.status() ? first : second)));
     }
 

@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.internal.lowlatency.admin.QueueCalls;
+import io.perigee.client.internal.lowlatency.admin.SetupNeeds;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Connection;
@@ -52,7 +53,9 @@ final class TopicSetup
     static Call<TopicSetup> describeSource(final RelaySetup setup, final Connection source)
     {
         final TopicSetup topics = new TopicSetup(setup);
-        return topics.inTurn(setup.topics().iterator(), (topic) -> topics.describe(topic, source));
+        final SetupNeeds needs = new SetupNeeds();
+        return topics.inTurn(setup.topics().iterator(), (topic) -> needs.orNote(topics.describe(topic, source)))
+            .then(needs::end);
     }
 
     Call<TopicSetup> createAtTarget(final Connection target)
@@ -60,7 +63,9 @@ final class TopicSetup
         usedTopic = null;
         newValueTopics.clear();
         final Wanted bookmark = new Wanted(setup.bookmarkTopic(), 1, true);
-        return inTurn(Stream.concat(wanted.stream(), Stream.of(bookmark)).iterator(), (topic) -> create(topic, target));
+        final SetupNeeds needs = new SetupNeeds();
+        return inTurn(Stream.concat(wanted.stream(), Stream.of(bookmark)).iterator(),
+            (topic) -> needs.orNote(create(topic, target, needs))).then(needs::end);
     }
 
     static Call<LastValueInfo> lastValues(final String topic)
@@ -70,8 +75,9 @@ final class TopicSetup
 
     static Call<LastValueInfo> keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
-        return orRun(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes),
-            "last-values " + topic + " --max-keys " + maxKeys + " --max-length " + maxLengthBytes);
+        final SetupNeeds needs = new SetupNeeds();
+        return needs.orRun(TopicCalls.lastValues(topic, maxKeys, maxLengthBytes),
+            valuesCommand(topic, maxKeys, maxLengthBytes)).then(needs::end);
     }
 
     /**
@@ -112,7 +118,7 @@ final class TopicSetup
      */
     static <T> Call<Result<T>> optional(final Call<T> change)
     {
-        return orResult(change, (code) -> code.kind().stopsClient() || isMissingRight(code));
+        return orResult(change, (code) -> code.kind().stopsClient() || SetupNeeds.isMissingRight(code));
     }
 
     private static <T> Call<Result<T>> orResult(final Call<T> change, final Predicate<ErrorCode> isResult)
@@ -121,9 +127,9 @@ final class TopicSetup
             isResult.test(result.status()) ? Call.value(result) : Call.done(result).map((unused) -> result));
     }
 
-    private static boolean isMissingRight(final ErrorCode code)
+    private static String valuesCommand(final String topic, final int maxKeys, final int maxLengthBytes)
     {
-        return ErrorCode.NOT_AUTHORIZED == code || ErrorCode.ACCESS_DENIED == code;
+        return "last-values " + topic + " --max-keys " + maxKeys + " --max-length " + maxLengthBytes;
     }
 
     private Call<?> describe(final RelaySetup.Topic topic, final Connection source)
@@ -139,23 +145,34 @@ final class TopicSetup
         })).handle((result) -> Call.done(result.ifDenied(source.needs(Right.READ, name)).about(name)));
     }
 
-    private Call<?> create(final Wanted topic, final Connection target)
+    private Call<?> create(final Wanted topic, final Connection target, final SetupNeeds needs)
     {
         return TopicCalls.describe(topic.name)
             .handle((known) -> ErrorCode.TOPIC_NOT_FOUND != known.status() ?
                 Call.done(known.ifDenied(target.needs(Right.WRITE, topic.name))) :
-                orRun(TopicCalls.create(topic.name, topic.queueCount, 0),
+                needs.orRun(TopicCalls.create(topic.name, topic.queueCount, 0),
                 "create " + topic.name + " --queues " + topic.queueCount))
-            .then((info) -> isUsed(info, 0))
-            .then((isUsed) ->
+            .then((info) ->
             {
-                usedTopic = isUsed && null == usedTopic ? topic.name : usedTopic;
-                // The operator decides for a topic that is in use, but the bookmark needs its value.
-                final boolean isOwn = !isUsed || topic.name.equals(setup.bookmarkTopic());
-                hasUsedValueTopic |= !isOwn && topic.hasValues;
-                return isOwn && topic.hasValues ? prepareValues(topic.name) : Call.<LastValueInfo>value(null);
+                if (null == info && topic.name.equals(setup.bookmarkTopic()))
+                {
+                    needs.addCommand(valuesCommand(topic.name, BOOKMARK_KEYS, BOOKMARK_LENGTH));
+                }
+                return null == info ? Call.<LastValueInfo>value(null) : prepare(topic, info, needs);
             })
             .about(topic.name);
+    }
+
+    private Call<LastValueInfo> prepare(final Wanted topic, final TopicInfo info, final SetupNeeds needs)
+    {
+        return isUsed(info, 0).then((isUsed) ->
+        {
+            usedTopic = isUsed && null == usedTopic ? topic.name : usedTopic;
+            // The operator decides for a topic that is in use, but the bookmark needs its value.
+            final boolean isOwn = !isUsed || topic.name.equals(setup.bookmarkTopic());
+            hasUsedValueTopic |= !isOwn && topic.hasValues;
+            return isOwn && topic.hasValues ? prepareValues(topic.name, needs) : Call.value(null);
+        });
     }
 
     private static Call<Boolean> isUsed(final TopicInfo topic, final int queueId)
@@ -165,13 +182,14 @@ final class TopicSetup
             .then((range) -> range.maxOffset() > 0 ? Call.value(true) : isUsed(topic, queueId + 1));
     }
 
-    private Call<LastValueInfo> prepareValues(final String topic)
+    private Call<LastValueInfo> prepareValues(final String topic, final SetupNeeds needs)
     {
         return lastValues(topic).then((values) ->
         {
             if (0 == values.maxKeys() && topic.equals(setup.bookmarkTopic()))
             {
-                return keepLastValues(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH);
+                return needs.orRun(TopicCalls.lastValues(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH),
+                    valuesCommand(topic, BOOKMARK_KEYS, BOOKMARK_LENGTH));
             }
             if (0 == values.maxKeys())
             {
@@ -179,13 +197,6 @@ final class TopicSetup
             }
             return Call.value(values);
         });
-    }
-
-    /** Name the command that an operator runs if the relay has no right to. */
-    private static <T> Call<T> orRun(final Call<T> change, final String command)
-    {
-        return change.handle((result) -> Call.done(!isMissingRight(result.status()) ? result :
-            result.explained("this client cannot change topics; run 'perigee topics " + command + "' there once")));
     }
 
     private <T> Call<TopicSetup> inTurn(final Iterator<T> items, final Function<T, Call<?>> call)

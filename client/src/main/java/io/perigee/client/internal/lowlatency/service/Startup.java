@@ -7,6 +7,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.internal.lowlatency.admin.CallSession;
 import io.perigee.client.internal.lowlatency.admin.QueueCalls;
+import io.perigee.client.internal.lowlatency.admin.SetupNeeds;
 import io.perigee.client.internal.lowlatency.admin.TopicCalls;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.Connection;
@@ -255,34 +256,37 @@ final class Startup implements AutoCloseable
 
     private Call<Queues> describeQueues()
     {
-        return topic(names.ticks(), 1)
-            .then((ticks) -> topic(names.snapshots(), 1))
-            .then((snapshots) -> topic(names.progress(), ServiceNames.PROGRESS_QUEUE_COUNT))
+        final SetupNeeds needs = new SetupNeeds();
+        return topic(names.ticks(), 1, needs)
+            .then((ticks) -> topic(names.snapshots(), 1, needs))
+            .then((snapshots) -> topic(names.progress(), ServiceNames.PROGRESS_QUEUE_COUNT, needs))
+            .then(needs::end)
             .then((topic) -> range(topic, ServiceNames.MANIFEST_QUEUE)
             .then((manifests) -> range(topic, ServiceNames.PROGRESS_QUEUE)
             .map((progress) -> new Queues(manifests, progress))));
     }
 
-    private Call<TopicInfo> topic(final String name, final int queueCount)
+    /** The value is null if the topic is among the needs. */
+    private Call<TopicInfo> topic(final String name, final int queueCount, final SetupNeeds needs)
     {
-        final Call<TopicInfo> creation = TopicCalls.create(name, queueCount, 0).handle((created) ->
-            ErrorCode.TOPIC_EXISTS == created.status() ? TopicCalls.describe(name) : Call.done(created.explained(
-            "this client cannot create " + name + "; run 'perigee topics create " + name + " --queues " +
-            queueCount + "' once")));
+        final Call<TopicInfo> creation = needs.orRun(TopicCalls.create(name, queueCount, 0),
+            "create " + name + " --queues " + queueCount).handle((created) ->
+            ErrorCode.TOPIC_EXISTS == created.status() ? TopicCalls.describe(name) : Call.done(created.about(name)));
 
         return TopicCalls.describe(name).handle((known) ->
-            null != founder && ErrorCode.TOPIC_NOT_FOUND == known.status() ? creation : readOf(name, known))
-            .map((topic) -> withQueues(topic, queueCount));
+            null != founder && ErrorCode.TOPIC_NOT_FOUND == known.status() ?
+            creation : needs.orNote(readOf(name, known)))
+            .map((topic) -> null == topic ? null : withQueues(topic, queueCount, needs));
     }
 
-    private TopicInfo withQueues(final TopicInfo topic, final int queueCount)
+    private TopicInfo withQueues(final TopicInfo topic, final int queueCount, final SetupNeeds needs)
     {
         final int usableCount = Math.min(topic.readQueueCount(), topic.writeQueueCount());
         if (usableCount < queueCount)
         {
             throw setup.failure(ErrorCode.QUEUE_NOT_FOUND, "needs " + queueCount + " queues in " + topic.name() +
                 ", which has " + usableCount + "; run 'perigee topics alter " + topic.name() + " --queues " +
-                queueCount + "'", null);
+                queueCount + "'" + (needs.toString().isEmpty() ? "" : "; " + needs), null);
         }
         return topic;
     }
