@@ -4,8 +4,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,6 +52,17 @@ class InterruptedFileTest
             assertEquals(Long.toString(ProcessHandle.current().pid()).length(), locked.lengthBytes());
         }
         assertTrue(Thread.interrupted());
+    }
+
+    @Test
+    void shouldWorkWithAChannelThatLacksTheFieldOfTheJdk() throws IOException
+    {
+        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("zip"), Map.of("create", "true"));
+            FileChannel channel = MappedStorageFile.openChannel(
+                zip.getPath("file"), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE)))
+        {
+            assertEquals(LENGTH, channel.write(ByteBuffer.allocate(LENGTH)));
+        }
     }
 
     @Test

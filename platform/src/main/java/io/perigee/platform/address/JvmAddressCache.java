@@ -6,6 +6,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.security.Security;
+import java.util.Collections;
+import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 
 /**
@@ -15,8 +17,7 @@ import java.util.concurrent.ConcurrentMap;
  */
 final class JvmAddressCache
 {
-    /** Null on a JVM with other internals, whose cache then stays in effect. */
-    private static final ConcurrentMap<?, ?> ENTRIES = tryFindEntries();
+    private static final Map<?, ?> ENTRIES = findEntries(InetAddress.class);
 
     private JvmAddressCache()
     {
@@ -25,29 +26,30 @@ final class JvmAddressCache
     /** Make the next lookup of a host reach the name service, unless the application has set a lifetime. */
     static void evict(final String host)
     {
-        if (null != ENTRIES && null == Security.getProperty("networkaddress.cache.ttl") &&
+        if (null == Security.getProperty("networkaddress.cache.ttl") &&
             null == System.getProperty("sun.net.inetaddr.ttl"))
         {
             ENTRIES.remove(host);
         }
     }
 
-    private static ConcurrentMap<?, ?> tryFindEntries()
+    /** An empty map on a JVM with other internals, whose cache then stays in effect. */
+    static Map<?, ?> findEntries(final Class<?> owner)
     {
         try
         {
             // The field is null until its class is initialized.
-            final Field field = Class.forName(InetAddress.class.getName()).getDeclaredField("cache");
+            final Field field = Class.forName(owner.getName()).getDeclaredField("cache");
             if (!Modifier.isStatic(field.getModifiers()) || ConcurrentMap.class != field.getType())
             {
-                return null;
+                return Collections.emptyMap();
             }
             return (ConcurrentMap<?, ?>)UnsafeApi.getReference(
                 UnsafeApi.staticFieldBase(field), UnsafeApi.staticFieldOffset(field));
         }
         catch (final ReflectiveOperationException | SecurityException | LinkageError ignore)
         {
-            return null;
+            return Collections.emptyMap();
         }
     }
 }

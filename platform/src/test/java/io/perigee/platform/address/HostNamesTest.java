@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,6 +27,13 @@ class HostNamesTest
     private InetAddress answer;
     private long nowNs;
     private final HostNames names = new HostNames((host) -> answer, lookups::add, () -> nowNs);
+
+    @Test
+    void shouldFindTheCacheOfTheJvmAndDoWithoutIt()
+    {
+        assertTrue(JvmAddressCache.findEntries(InetAddress.class) instanceof ConcurrentMap);
+        assertNull(JvmAddressCache.findEntries(Object.class).remove("broker"));
+    }
 
     @Test
     void shouldNotTakeAnAddressFromTheCacheOfTheJvm() throws UnknownHostException

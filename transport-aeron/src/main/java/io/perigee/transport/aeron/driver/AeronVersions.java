@@ -97,6 +97,12 @@ public final class AeronVersions
         trySet(driver, AeronMember.RESOURCE_THREAD_FACTORY, factory);
     }
 
+    /** Whether {@link #commandQueueCapacity} reaches the queues of the sender and the receiver. */
+    static boolean canEnlargeCommandQueues()
+    {
+        return !AeronMember.SENDER_COMMANDS.isMissing() && !AeronMember.RECEIVER_COMMANDS.isMissing();
+    }
+
     /** Set how many commands of the conductor can wait for each other agent. */
     static void commandQueueCapacity(final MediaDriver.Context driver, final int capacity)
     {

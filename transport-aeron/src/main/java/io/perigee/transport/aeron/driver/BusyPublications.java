@@ -10,6 +10,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.transport.aeron.driver.QuietStreams.QUIET_LENGTH;
@@ -40,20 +41,28 @@ final class BusyPublications
 
     BusyPublications(final Agent conductor, final long nowNs)
     {
+        this(conductor, nowNs, AeronMember.IPC_PUBLICATIONS::field);
+    }
+
+    BusyPublications(final Agent conductor, final long nowNs, final Callable<Field> listLookup)
+    {
         this.conductor = conductor;
         wholeStepNs = nowNs;
         try
         {
-            listField = AeronMember.IPC_PUBLICATIONS.field();
+            listField = listLookup.call();
             moveLimits = MethodHandles.lookup().unreflect(AeronMember.TRACK_STREAM_POSITIONS.method())
                 .bindTo(conductor).asType(MethodType.methodType(int.class, int.class, long.class));
             positionOf = MethodHandles.lookup().unreflect(AeronMember.CONSUMER_POSITION.method())
                 .asType(MethodType.methodType(long.class, Object.class));
-            all = (ArrayList<?>)listField.get(conductor);
+            final ArrayList<?> list = (ArrayList<?>)listField.get(conductor);
+            // The field is final, and a JVM can be told to refuse such a write.
+            listField.set(conductor, list);
+            all = list;
         }
-        catch (final ReflectiveOperationException | RuntimeException ignore)
+        catch (final Exception ignore)
         {
-            // An application may bring another version of Aeron, which then makes only whole steps.
+            // With such a JVM or another version of Aeron, all steps are whole ones.
         }
     }
 

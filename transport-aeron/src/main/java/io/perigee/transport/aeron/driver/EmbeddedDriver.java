@@ -296,7 +296,7 @@ public final class EmbeddedDriver implements AutoCloseable
         return windows;
     }
 
-    /** Returns null for dedicated threads. */
+    /** Returns null if Aeron runs its agents itself. */
     private static SharedDriver.Kind sharedKind(
         final MediaDriverContext context, final DriverThreads threads, final boolean isChecked)
     {
@@ -304,7 +304,8 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             return SharedDriver.Kind.INVOKED_CLIENT;
         }
-        if (DriverThreading.SHARED != context.get(THREADING))
+        // A conductor that waits for room in a short queue would stop the thread that empties that queue.
+        if (DriverThreading.SHARED != context.get(THREADING) || !AeronVersions.canEnlargeCommandQueues())
         {
             return null;
         }

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -29,6 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BusyPublicationsTest
 {
     private static final String CHANNEL = "aeron:ipc?term-length=64k";
+    /** Every JVM refuses a write to this field. */
+    private static final ArrayList<Object> UNWRITABLE = new ArrayList<>(Collections.nCopies(MANY_STREAMS, ""));
 
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[992]);
     private AgentInvoker conductor;
@@ -51,6 +56,7 @@ class BusyPublicationsTest
                 aeron.conductorAgentInvoker().invoke();
             }
             assertTrue(steps.areMany());
+            assertOnlyWholeStepsWithoutInternals();
             final ExclusivePublication busy = all.get(7);
             final ExclusivePublication quiet = all.get(8);
 
@@ -70,6 +76,24 @@ class BusyPublicationsTest
             assertTrue(steps.isWholeStepDue(MANY_STREAMS * PAUSE_NS));
             conductor.invoke();
             assertTrue(quiet.availableWindow() > 0);
+        }
+    }
+
+    private void assertOnlyWholeStepsWithoutInternals() throws ReflectiveOperationException
+    {
+        final Field unwritable = BusyPublicationsTest.class.getDeclaredField("UNWRITABLE");
+        unwritable.setAccessible(true);
+        assertFalse(new BusyPublications(conductor.agent(), 0, () -> unwritable).areMany());
+
+        for (final AeronMember member :
+            List.of(AeronMember.IPC_PUBLICATIONS, AeronMember.TRACK_STREAM_POSITIONS, AeronMember.CONSUMER_POSITION))
+        {
+            try (MissingMember missing = new MissingMember(member))
+            {
+                final BusyPublications steps = new BusyPublications(conductor.agent(), 0);
+                steps.onWholeStep(0);
+                assertFalse(steps.areMany(), missing.member().name());
+            }
         }
     }
 
