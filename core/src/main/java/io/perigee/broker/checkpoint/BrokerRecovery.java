@@ -106,7 +106,7 @@ public final class BrokerRecovery implements ReplayStart
         }
     }
 
-    /** Read a snapshot; null if it is damaged. */
+    /** Read a snapshot; null if it and its spare are damaged. */
     private Snapshot read(final long position)
     {
         try
@@ -120,7 +120,7 @@ public final class BrokerRecovery implements ReplayStart
                 throw ex;
             }
             errorHandler.onError(ex);
-            return null;
+            return snapshots.restoreSpare(position) ? read(position) : null;
         }
     }
 }

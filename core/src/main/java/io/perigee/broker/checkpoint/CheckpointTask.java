@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
  * Makes a checkpoint in small steps, one in each duty cycle: write the metadata as of the follower's position, force
  * the consume queues, give the snapshot its name, and enter its position in the checkpoint file. The follower waits
  * until the metadata is written. A crash between two steps leaves the previous checkpoint and its snapshot, so the
- * newest two snapshots are kept. Part of housekeeping.
+ * newest two snapshots are kept. A second checkpoint at the same position writes a spare, which takes the place of the
+ * older snapshot. Part of housekeeping.
  */
 public final class CheckpointTask
 {
@@ -135,7 +136,8 @@ public final class CheckpointTask
         term = follower.term();
         storeTimestampMs = follower.storeTimestampMs();
         oldestPosition = metadata.oldestPosition();
-        writer = snapshots.begin(position, crc, term, storeTimestampMs);
+        writer = position == snapshotPosition ? snapshots.beginSpare(position, crc, term, storeTimestampMs) :
+            snapshots.begin(position, crc, term, storeTimestampMs);
         isPrepared = false;
         isContentWritten = false;
         rows.begin(metadata);

@@ -210,13 +210,6 @@ public final class Checkpointer implements Duty
             task.begin();
             return 1;
         }
-        if (isRoomNeeded(nowNs) && follower.position() == checkpointPosition.get())
-        {
-            // No second snapshot can be made without a new record.
-            task.releaseOlderSnapshot(retention.wantedPosition());
-            nextCheckpointNs = nowNs + intervalNs;
-        }
-
         // Work wakes an appender that waits for this reader.
         return isBehind || isPressed && !follower.isPressed() ? 1 : 0;
     }
@@ -224,14 +217,15 @@ public final class Checkpointer implements Duty
     private boolean isDue(final long nowNs)
     {
         final long length = follower.position() - checkpointPosition.get();
-        return !follower.isInBatch() && (length > 0 && (nowNs - nextCheckpointNs >= 0 || isRoomNeeded(nowNs)) ||
-            length >= intervalLength && (hasPaused(nowNs) || isAwaited()));
+        return !follower.isInBatch() && (length > 0 && nowNs - nextCheckpointNs >= 0 ||
+            length >= intervalLength && (hasPaused(nowNs) || isAwaited()) ||
+            length >= 0 && freesSegment() && hasPaused(nowNs));
     }
 
-    /** A full disk or an operator waits for retention, and the log may not grow before that. */
-    private boolean isRoomNeeded(final long nowNs)
+    /** The log may never grow again. Two checkpoints at its end free the segment, so they do not repeat. */
+    private boolean freesSegment()
     {
-        return retention.isPressed() && isAwaited() && hasPaused(nowNs);
+        return isAwaited() && retention.wantedPosition() <= follower.position();
     }
 
     private boolean isAwaited()

@@ -9,6 +9,7 @@ import io.perigee.client.TransactionDecision;
 import io.perigee.client.TransactionInfo;
 import io.perigee.client.TransactionPublisher;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.record.RecordView;
@@ -176,6 +177,38 @@ class KeepingTest extends WaitingFixture
             assertFalse(replica.storage.exists(replica.log().segment(0)));
             assertFalse(replica.notices.toString().contains("short log"), replica.notices::toString);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRemoveExpiredSegmentsOfAnIdleLogAndKeepTwoSnapshots(final boolean isRaft)
+    {
+        start(isRaft);
+        configure((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, TimeUnit.HOURS.toNanos(1))
+            .set(BrokerContext.CHECKPOINT_LENGTH, 1L << 30)
+            .journal().set(JournalContext.RETENTION_TIME, 4 * SECOND_NS));
+        set.replicas.forEach(SimulatedReplica::close);
+        set.awaitEqualLogs();
+        fill(4);
+        final long lastSegment = send("kept", 0) & -SEGMENT_LENGTH;
+        set.replicas.forEach((replica) -> assertTrue(replica.storage.exists(replica.log().segment(0))));
+
+        set.await(() -> set.replicas.stream().noneMatch((replica) ->
+            replica.storage.exists(replica.log().segment(lastSegment - SEGMENT_LENGTH))), "a segment stays");
+        for (final SimulatedReplica replica : set.replicas)
+        {
+            final Path snapshot = new SnapshotStore(replica.storage, SimulatedReplica.DIRECTORY)
+                .file(replica.context().counters().checkpointPosition().get());
+            assertEquals(2, replica.storage.list(snapshot.getParent()).size());
+            assertFalse(set.simulation.runUntil(
+                () -> 0 != replica.context().counters().checkpointRunning().get(), 2 * SECOND_NS));
+            replica.storage.flipBit(snapshot, 100, 0);
+        }
+
+        set.replicas.forEach((replica) -> replica.die(true, 0));
+        set.awaitEqualLogs();
+        assertEquals(set.replicas.size(), errors.size(), errors::toString);
+        expect("kept");
     }
 
     @Test

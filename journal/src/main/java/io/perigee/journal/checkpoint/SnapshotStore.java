@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *   create  20-digit.tmp      write, in slices      force      rename      force the directory
  * </pre>
+ * A second snapshot of the same position is its <i>spare</i>, which is used if the first is damaged.
  * The content is rows with a checksum here, and is never in memory as a whole. One owner: the thread that opens the
  * log, then the housekeeping agent, then the thread that closes the log.
  */
@@ -29,6 +30,8 @@ public final class SnapshotStore
 {
     /** End of the name of a file that is being written. */
     public static final String TEMPORARY_SUFFIX = ".tmp";
+    /** End of the name of a spare. */
+    public static final String SPARE_SUFFIX = ".spare";
     private static final long[] NONE = new long[0];
     private static final int SLICE_LENGTH = 64 * 1024;
 
@@ -110,6 +113,24 @@ public final class SnapshotStore
         return new SnapshotWriter(storageIo, file(position), position, crc, term, storeTimestampMs);
     }
 
+    /** Begin to write the spare of a snapshot, with the arguments of {@link #begin}. */
+    public SnapshotWriter beginSpare(final long position, final int crc, final long term, final long storeTimestampMs)
+    {
+        return new SnapshotWriter(storageIo, spare(position), position, crc, term, storeTimestampMs);
+    }
+
+    /** Replace a damaged snapshot by its spare; false if it has none. */
+    public boolean restoreSpare(final long position)
+    {
+        final boolean hasSpare = storageIo.exists(spare(position));
+        if (hasSpare)
+        {
+            storageIo.rename(spare(position), file(position));
+            storageIo.forceDirectory(directory);
+        }
+        return hasSpare;
+    }
+
     /** Begin to write a snapshot of another directory. */
     public SnapshotWriter beginCopy(final Snapshot original)
     {
@@ -159,28 +180,19 @@ public final class SnapshotStore
     }
 
     /**
-     * Open a snapshot of a running broker, and verify it in slices. The file stays readable when it is replaced.
+     * Open a snapshot of a running broker or its spare, and verify it in slices. The file stays readable when it is
+     * replaced.
      *
      * @return the file, which the caller closes; null if it is damaged or a newer one has replaced it.
      */
     public StorageFile tryOpen(final long position)
     {
-        StorageFile file = null;
-        try
-        {
-            file = storageIo.openForReading(file(position));
-            verify(file, position);
-            return file;
-        }
-        catch (final JournalException ignore)
-        {
-            CloseHelper.close(file);
-            return null;
-        }
+        final StorageFile file = tryOpen(file(position), position);
+        return null == file && storageIo.exists(spare(position)) ? tryOpen(spare(position), position) : file;
     }
 
     /**
-     * Delete incomplete snapshots and all others except those of two positions.
+     * Delete incomplete snapshots and all others except those of two positions. Only a sole snapshot keeps its spare.
      *
      * @param position      of the newest snapshot.
      * @param olderPosition of the one before it; the same if there is none.
@@ -191,7 +203,8 @@ public final class SnapshotStore
         for (final String name : storageIo.list(directory))
         {
             final long namedPosition = PositionName.parse(name);
-            if (name.endsWith(TEMPORARY_SUFFIX) ||
+            final boolean isKeptSpare = position == olderPosition && spare(position).endsWith(name);
+            if (name.endsWith(TEMPORARY_SUFFIX) || name.endsWith(SPARE_SUFFIX) && !isKeptSpare ||
                 namedPosition >= 0 && namedPosition != position && namedPosition != olderPosition)
             {
                 storageIo.delete(directory.resolve(name));
@@ -212,6 +225,7 @@ public final class SnapshotStore
         {
             if (snapshotPosition > position)
             {
+                storageIo.delete(spare(snapshotPosition));
                 storageIo.delete(file(snapshotPosition));
                 isChanged = true;
             }
@@ -227,6 +241,27 @@ public final class SnapshotStore
         if ((int)crc32c.getValue() != snapshot.contentCrc())
         {
             throw invalid(path, "has content with a wrong checksum");
+        }
+    }
+
+    private Path spare(final long position)
+    {
+        return directory.resolve(PositionName.of(position) + SPARE_SUFFIX);
+    }
+
+    private StorageFile tryOpen(final Path path, final long position)
+    {
+        StorageFile file = null;
+        try
+        {
+            file = storageIo.openForReading(path);
+            verify(file, position);
+            return file;
+        }
+        catch (final JournalException ignore)
+        {
+            CloseHelper.close(file);
+            return null;
         }
     }
 

@@ -82,8 +82,9 @@ public final class JournalListing
         {
             final boolean isChecks = JournalFile.Kind.CONSUME_QUEUE == kind &&
                 name.endsWith(ConsumeQueueFile.CHECKS_SUFFIX);
-            final long number = PositionName.parse(isChecks ?
-                name.substring(0, name.length() - ConsumeQueueFile.CHECKS_SUFFIX.length()) : name);
+            final boolean isSpare = JournalFile.Kind.SNAPSHOT == kind && name.endsWith(SnapshotStore.SPARE_SUFFIX);
+            final long number =
+                PositionName.parse(isChecks || isSpare ? name.substring(0, name.lastIndexOf('.')) : name);
             final JournalFile.Kind kindOfOurs = isChecks ? JournalFile.Kind.CONSUME_QUEUE_CHECKS : kind;
             add(number < 0 ? kindOfStranger(kind, name) : kindOfOurs,
                 parent + "/" + name, number < 0 ? -1 : number / unit);

@@ -4,6 +4,7 @@ import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
+import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 
 import java.nio.file.Path;
@@ -87,15 +88,10 @@ final class SnapshotInspection
 
     private boolean isReadable(final long position)
     {
-        try
+        // The check reports a damaged one, if it still exists then.
+        try (StorageFile file = store.tryOpen(position))
         {
-            store.read(position);
-            return true;
-        }
-        catch (final JournalException ignore)
-        {
-            // The check reports it, if it still exists then.
-            return false;
+            return null != file;
         }
     }
 
