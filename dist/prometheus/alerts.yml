@@ -1,6 +1,8 @@
 # Alerts for Perigee's servers, gateways and relays in the job "perigee". docs/monitoring.md explains them.
 #
-# A rule for a counter has two parts, because increase() does not see what was counted before the first scrape.
+# A rule for a counter has two parts, because increase() does not see what was counted before the first scrape, or
+# during a gap at the start of its range. The second part compares with the last value before that range, which a
+# failed scrape does not hide.
 groups:
   - name: perigee-servers
     rules:
@@ -109,25 +111,30 @@ groups:
       - alert: PerigeeRemovedEarly
         expr: |
           increase(perigee_log_segments_removed_early_total[1d]) > 0
-          or (perigee_log_segments_removed_early_total > 0 unless perigee_log_segments_removed_early_total offset 1d)
+          or (perigee_log_segments_removed_early_total > 0
+            unless perigee_log_segments_removed_early_total
+            == last_over_time(perigee_log_segments_removed_early_total[7d] offset 1d))
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has removed messages early, because its disk is nearly full."}
       - alert: PerigeeCorruptRecords
         expr: |
           increase(perigee_corrupt_records_total[1d]) > 0
-          or (perigee_corrupt_records_total > 0 unless perigee_corrupt_records_total offset 1d)
+          or (perigee_corrupt_records_total > 0
+            unless perigee_corrupt_records_total == last_over_time(perigee_corrupt_records_total[7d] offset 1d))
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has met a damaged record. Its server.log names the fix."}
       - alert: PerigeeRepairedRecords
         expr: |
           increase(perigee_repaired_records_total[1d]) > 0
-          or (perigee_repaired_records_total > 0 unless perigee_repaired_records_total offset 1d)
+          or (perigee_repaired_records_total > 0
+            unless perigee_repaired_records_total == last_over_time(perigee_repaired_records_total[7d] offset 1d))
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has repaired a record from another replica. Check its disk."}
       - alert: PerigeeErrors
         expr: |
           increase(perigee_errors_total[1h]) > 0
-          or (perigee_errors_total > 0 unless perigee_errors_total offset 1h)
+          or (perigee_errors_total > 0
+            unless perigee_errors_total == last_over_time(perigee_errors_total[7d] offset 1h))
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has logged errors in its server.log."}
 
@@ -152,10 +159,15 @@ groups:
           description: >-
             To give them up, run: perigee groups skip {{ $labels.group }} --topic {{ $labels.topic }}
             (for the cause away, start the broker that is away, or run: perigee cluster remove NAME)
+      # A group has no series until it skips, so the third part also sees the same count again after a restart.
       - alert: PerigeeMessagesSkipped
         expr: |
           increase(perigee_reader_skipped_messages_total{group!=""}[1d]) > 0
-          or (perigee_reader_skipped_messages_total{group!=""} unless perigee_reader_skipped_messages_total offset 1d)
+          or (perigee_reader_skipped_messages_total{group!=""}
+            unless perigee_reader_skipped_messages_total
+            == last_over_time(perigee_reader_skipped_messages_total[7d] offset 1d))
+          or ((perigee_reader_skipped_messages_total{group!=""} unless perigee_reader_skipped_messages_total offset 1d)
+            and on (instance) up{job="perigee"} offset 1d == 1)
         labels: {severity: critical}
         annotations: {summary: "Group {{ $labels.group }} has skipped messages that were removed or damaged."}
       - alert: PerigeeDeadLetters
@@ -176,7 +188,9 @@ groups:
       - alert: PerigeeTransactionsGivenUp
         expr: |
           increase(perigee_transactions_given_up_total[1h]) > 0
-          or (perigee_transactions_given_up_total > 0 unless perigee_transactions_given_up_total offset 1h)
+          or (perigee_transactions_given_up_total > 0
+            unless perigee_transactions_given_up_total
+            == last_over_time(perigee_transactions_given_up_total[7d] offset 1h))
         labels: {severity: critical}
         annotations: {summary: "Broker {{ $labels.broker }} has moved messages to TRANS_CHECK_MAX_TIME_TOPIC."}
 
@@ -219,7 +233,8 @@ groups:
         expr: |
           increase(perigee_gateway_oneway_refused_total{kind="send"}[1d]) > 0
           or (perigee_gateway_oneway_refused_total{kind="send"} > 0
-            unless perigee_gateway_oneway_refused_total{kind="send"} offset 1d)
+            unless perigee_gateway_oneway_refused_total{kind="send"}
+            == last_over_time(perigee_gateway_oneway_refused_total{kind="send"}[7d] offset 1d))
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has refused one-way sends, and their producers get no error."}
 

@@ -143,6 +143,7 @@ class AlertsSystemTest
         cases.add("a group skips", healthy, healthy.and(new Scrape(Map.of("perigee_reader_skipped_messages_total" +
             "{job=\"perigee\",instance=\"broker\",group=\"risk\"}", 3.0))), "MessagesSkipped");
         cases.addMissingFigures(healthy);
+        cases.addScrapeGaps();
         targets.put("broker", broker.httpAddress());
         addApplications(broker, applications);
 

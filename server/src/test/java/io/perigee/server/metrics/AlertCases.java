@@ -35,6 +35,12 @@ public final class AlertCases
     private static final int MINUTES_BEFORE = 2;
     /** One more than the longest {@code for} of a rule. */
     private static final int MINUTES_AFTER = 6;
+    /** Counters from minute 0 to 1450, by instance. The single gaps are a day and an hour before the end. */
+    private static final Map<String, String> COUNTERS = Map.of(
+        "gaps", "1x9 stale 1x1378 stale 1x59",
+        "outage", "1x4 stale _x1414 1x30",
+        "unseen", "0x4 stale _x1414 1x30",
+        "new", "_x1420 1x30");
 
     /** The expressions by the names of their alerts. */
     private final Map<String, String> rules = new TreeMap<>();
@@ -94,6 +100,28 @@ public final class AlertCases
             "group by (lacks) (ALERTS{alertstate=\"firing\",alertname=\"" + FIGURE_MISSING + "\"})", "lacks", metrics);
     }
 
+    /** Each rule for a counter must report what was counted lately, whichever scrapes have failed, and nothing else. */
+    public void addScrapeGaps()
+    {
+        final List<Object> input = new ArrayList<>();
+        final List<Object> checks = new ArrayList<>();
+        rules.forEach((alert, rule) -> find("(?<=increase\\()" + METRIC, rule).forEach((metric) ->
+        {
+            final List<String> firing = new ArrayList<>(List.of("new", "unseen"));
+            COUNTERS.forEach((instance, values) -> input.add(series(metric, instance, values)));
+            if (rule.contains("group!="))
+            {
+                input.add(series(metric, "again", "1x4 stale _x1414 1x30"));
+                input.add(series("up", "again", "1x1450"));
+                firing.add("again");
+            }
+            checks.add(check(alert, "group by (instance) (ALERTS{alertname=\"" + alert + "\"})", 1450, "instance",
+                firing));
+        }));
+        input.add(series("up", "gaps", "1x9 0 1x1378 0 1x59"));
+        cases.add(Map.of("interval", "1m", "input_series", input, "promql_expr_test", checks));
+    }
+
     public void assertAll(final Path directory) throws IOException
     {
         final Path file = Files.writeString(directory.resolve("cases.yml"), new Yaml().dump(
@@ -126,13 +154,23 @@ public final class AlertCases
             .map((series) -> Map.of("series", series, "values",
             (samples(before, series, MINUTES_BEFORE) + samples(after, series, MINUTES_AFTER)).strip()))
             .toList();
+        cases.add(Map.of("interval", "1m", "input_series", input,
+            "promql_expr_test", List.of(check(name, query, MINUTES_BEFORE + MINUTES_AFTER - 1, label, expected))));
+    }
+
+    private static Map<String, ?> check(
+        final String name, final String query, final int minute, final String label, final List<String> expected)
+    {
         final List<?> samples = expected.stream()
             .map((value) -> Map.of("labels", "{" + label + "=\"" + value + "\"}", "value", 1)).toList();
         // After a failure promtool prints the expression, but not the name of the case.
-        cases.add(Map.of("interval", "1m", "input_series", input, "promql_expr_test", List.of(Map.of(
-            "expr", query + " # " + name,
-            "eval_time", (MINUTES_BEFORE + MINUTES_AFTER - 1) + "m",
-            "exp_samples", samples))));
+        return Map.of("expr", query + " # " + name, "eval_time", minute + "m", "exp_samples", samples);
+    }
+
+    private static Map<String, String> series(final String metric, final String instance, final String values)
+    {
+        return Map.of("values", values,
+            "series", metric + "{job=\"perigee\",instance=\"" + instance + "\",group=\"risk\",kind=\"send\"}");
     }
 
     private static String samples(final Scrape scrape, final String series, final int count)
