@@ -17,9 +17,11 @@ import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import org.agrona.ErrorHandler;
 
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +70,7 @@ public final class GatewayContext extends Settings<GatewayContext>
     private ErrorHandler errorHandler;
     private Consumer<String> noticeHandler = (notice) -> {};
     private AuditHandler auditHandler = AuditHandler.NONE;
+    private UnaryOperator<InputStream> textDecoder = UnaryOperator.identity();
 
     /**
      * Check all settings and fill in what was not set.
@@ -142,6 +145,20 @@ public final class GatewayContext extends Settings<GatewayContext>
     public AuditHandler auditHandler()
     {
         return auditHandler;
+    }
+
+    /**
+     * Turns the bytes of the secrets file into UTF-8. By default they are taken as they are.
+     */
+    public GatewayContext textDecoder(final UnaryOperator<InputStream> textDecoder)
+    {
+        this.textDecoder = textDecoder;
+        return this;
+    }
+
+    public UnaryOperator<InputStream> textDecoder()
+    {
+        return textDecoder;
     }
 
     /** @throws IllegalArgumentException if {@link #HOST} has no address. */

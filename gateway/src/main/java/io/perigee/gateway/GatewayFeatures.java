@@ -42,7 +42,7 @@ final class GatewayFeatures
 
     GatewayFeatures(final GatewayContext context, final Loop loop, final Cluster cluster, final RemotingServer server)
     {
-        access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS),
+        access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS), context.textDecoder(),
             context.get(GatewayContext.PLAIN_SIGNATURES), context.get(GatewayContext.LOOPBACK), context.auditHandler());
         requests = new HandlerTable(loop, cluster, access);
 

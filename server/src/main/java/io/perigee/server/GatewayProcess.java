@@ -10,6 +10,7 @@ import io.perigee.server.metrics.GatewayMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
+import io.perigee.server.terminal.UnicodeInput;
 import io.perigee.transport.aeron.AeronServerContext;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -93,6 +94,7 @@ public final class GatewayProcess implements AutoCloseable
         }
         context.auditHandler((principal, serial, source, action, detail, code, isChange) -> security.audit(
             new AuditEvent(System.currentTimeMillis(), principal, serial, source, action, detail, code, 1, isChange)));
+        context.textDecoder(UnicodeInput::new);
         gateway = own(Gateway.launch(context.errorHandler(log).noticeHandler(log::line)));
         security.follow(gateway::policy);
 

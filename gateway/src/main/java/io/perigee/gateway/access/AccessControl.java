@@ -19,10 +19,12 @@ import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.tls.CredentialsFile;
 
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Finds the user of each request, by the certificate of its connection or else by its signature. The broker's security
@@ -50,8 +52,8 @@ public final class AccessControl implements Access
      * @param secretsPath empty for none.
      */
     public AccessControl(
-        final Loop loop, final Cluster cluster, final String secretsPath, final PlainSignatures plainSignatures,
-        final Loopback loopback, final AuditHandler audit)
+        final Loop loop, final Cluster cluster, final String secretsPath, final UnaryOperator<InputStream> textDecoder,
+        final PlainSignatures plainSignatures, final Loopback loopback, final AuditHandler audit)
     {
         this.loop = loop;
         this.plainSignatures = plainSignatures;
@@ -61,7 +63,7 @@ public final class AccessControl implements Access
         final ClientContext client = cluster.client().context();
         credentials = null == client.credentials() ? null :
             new CredentialsFile(client.credentials(), client.epochClock(), loop::notice);
-        secrets = secretsPath.isEmpty() ? null : new SecretsFile(Path.of(secretsPath), loop::notice);
+        secrets = secretsPath.isEmpty() ? null : new SecretsFile(Path.of(secretsPath), textDecoder, loop::notice);
 
         final boolean hasUsers = null != credentials || null != secrets;
         cluster.onBroker(

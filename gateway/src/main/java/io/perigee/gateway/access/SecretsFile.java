@@ -6,6 +6,7 @@ import io.perigee.protocol.access.Principal;
 import io.perigee.settings.TypedText;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
@@ -31,15 +33,17 @@ public final class SecretsFile
     private static final Pattern SECRET = Pattern.compile("(?![\"'])[!-~]{8,256}");
 
     private final Path path;
+    private final UnaryOperator<InputStream> textDecoder;
     private final Consumer<String> warningHandler;
     private volatile Map<String, String> secrets;
     private String contents;
     private String lastWarning = "";
 
     /** @throws PerigeeException if the file cannot be used. */
-    SecretsFile(final Path path, final Consumer<String> warningHandler)
+    SecretsFile(final Path path, final UnaryOperator<InputStream> textDecoder, final Consumer<String> warningHandler)
     {
         this.path = path;
+        this.textDecoder = textDecoder;
         this.warningHandler = warningHandler;
         load();
     }
@@ -79,7 +83,6 @@ public final class SecretsFile
         final String text = read();
         if (!text.equals(contents))
         {
-            require(text.indexOf(0) < 0, "is UTF-16 or no text; save it as UTF-8");
             secrets = parse(text.replaceAll("\\h", " ").lines().map(TypedText::strip).toList());
             contents = text;
         }
@@ -95,12 +98,16 @@ public final class SecretsFile
             require(!file.permissions().contains(OTHERS_READ) && !file.permissions().contains(OTHERS_WRITE),
                 "is open to all users; protect it with 'chmod 600'");
 
-            return new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+            try (InputStream in = textDecoder.apply(Files.newInputStream(path)))
+            {
+                return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            }
         }
         catch (final IOException ex)
         {
             throw invalid(ex instanceof NoSuchFileException ? "does not exist" :
-                ex instanceof AccessDeniedException ? "is not readable for this user" : "cannot be read: " + ex);
+                ex instanceof AccessDeniedException ? "is not readable for this user" :
+                "cannot be read: " + ex.getMessage());
         }
     }
 

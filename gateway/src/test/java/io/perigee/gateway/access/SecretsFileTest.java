@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -44,8 +45,7 @@ class SecretsFileTest
         "ann = hidden, UTF-8, no valid secret in line 1",
         "ann = \"hidden-key\", UTF-8, quotes",
         "ann = \u201chidden-key\u201d, windows-1252, quotes",
-        "ann = hidden-key|ann = hidden-too, UTF-8, repeats a user in line 2",
-        "ann = hidden-key, UTF-16, save it as UTF-8" })
+        "ann = hidden-key|ann = hidden-too, UTF-8, repeats a user in line 2" })
     void shouldNameTheFaultButNotTheSecret(final String text, final String charset, final String fault)
     {
         final String message =
@@ -92,7 +92,7 @@ class SecretsFileTest
 
     private SecretsFile open(final byte[] bytes) throws IOException
     {
-        return new SecretsFile(write(bytes, "rw-------"), warnings::add);
+        return new SecretsFile(write(bytes, "rw-------"), UnaryOperator.identity(), warnings::add);
     }
 
     private Path write(final byte[] bytes, final String mode) throws IOException

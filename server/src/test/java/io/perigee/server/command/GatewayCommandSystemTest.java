@@ -10,14 +10,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,6 +59,20 @@ class GatewayCommandSystemTest
             gateway.terminate();
             assertEquals(ExitCode.OK, gateway.awaitExit(), gateway::errors);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16, repeats a user in line 3", "X-UTF-32LE-BOM, repeats a user in line 3",
+        "ISO-8859-1, line 2 is not UTF-8", "UTF-16LE, line 1 is not UTF-8"})
+    void shouldDecodeTheSecretsLikeOtherFiles(final String charset, final String fault) throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("secrets"),
+            "ann = first-key\r\n# Z\u00fcrich\r\nann = second-key\r\n", Charset.forName(charset));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+
+        final Commands.Result result =
+            Commands.run("gateway", "-n", nameServer, "--port", "0", "--secrets", file.toString());
+        assertTrue(result.err().contains(fault), result.err());
     }
 
     @Test
