@@ -126,7 +126,7 @@ public final class ConfigFile
     private static String withoutRest(final String key, final String value, final Consumer<String> warnings)
     {
         final Setting<?> setting = KnownSettings.find(key);
-        final String bare = value.replaceFirst("\\h#.*", "");
+        final String bare = PropertiesFile.withoutComment(value);
         if (null != setting && setting.isSecret())
         {
             if (!bare.equals(value))

@@ -2,6 +2,7 @@ package io.perigee.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.perigee.journal.JournalContext;
 import io.perigee.server.input.HoconFile;
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
@@ -172,7 +173,7 @@ class SettingsFilesTest
         perigee.broker.delay.levels = "1s 3M"                   | may mean minutes or months
         include "a.conf"                                        | includes itself
         perigee.journal.directory = /a perigee.broker.name = b  | double quotes
-        perigee.journal.directory = 'data'                      | has quotes
+        perigee.journal.directory = 'data                       | has quotes
         perigee.journal.directory = $HOME/data                  | not expanded
         perigee.journal.retention.time = 48                     | The units are
         perigee.journal.retention.length = 1,5g                 | is 1,5g, but must be a size
@@ -186,6 +187,21 @@ class SettingsFilesTest
         final CommandException failure = assertThrows(CommandException.class, () -> read("a.conf", text));
 
         assertTrue((failure.getMessage() + failure.hint()).contains(cause), failure.getMessage() + failure.hint());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        "/srv/my data"          | /srv/my data
+        '/srv/a' # "the" disk   | /srv/a
+        "/srv/disk #2"          | /srv/disk #2
+        "/srv/disk #2"  # spare | /srv/disk #2
+        """)
+    void shouldReadAQuotedPathInProperties(final String typed, final String path) throws IOException
+    {
+        final String name = JournalContext.DIRECTORY.name();
+        final String value = read("a.properties", name + " = " + typed).get(name);
+
+        assertEquals(Path.of(path), JournalContext.DIRECTORY.parse(value, (warning) -> {}));
     }
 
     @Test

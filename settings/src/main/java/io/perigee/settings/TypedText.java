@@ -97,7 +97,7 @@ public final class TypedText
     /** A path that exists as it is written stays: it may have the data of an earlier start. */
     static Path path(final String text, final Consumer<String> warnings)
     {
-        final String stripped = strip(text);
+        final String stripped = unquote(text);
         final boolean isInHome = "~".equals(stripped) || stripped.startsWith("~/");
         final String flaw = flaw(isInHome ? "." + stripped.substring(1) : stripped);
         if ((null != flaw || isInHome || !stripped.equals(text)) && new File(text).exists())
@@ -116,7 +116,7 @@ public final class TypedText
     {
         if (!path.isEmpty() && OPENING.indexOf(path.charAt(0)) >= 0)
         {
-            return "has quotes that would be a part of the path: remove them, or use plain double quotes in HOCON";
+            return "has quotes that do not enclose the whole path: remove them, or put one pair around all of it";
         }
         if (UNEXPANDED.matcher(path).find())
         {

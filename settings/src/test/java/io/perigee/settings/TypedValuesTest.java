@@ -30,6 +30,7 @@ class TypedValuesTest
         assertEquals(TimeUnit.HOURS, parse(Setting.choice("x", TimeUnit.DAYS, ""), form.formatted("Hours")));
         assertEquals(7, parse(Setting.count("x", 1, 1, 9, ""), form.formatted("7")));
         assertEquals(80, parse(Setting.percent("x", 1, ""), form.formatted("80 %")));
+        assertEquals(Path.of("/srv/a b"), parse(PATH, form.formatted("/srv/a b")));
         assertEquals("007", parse(Setting.text("x", "", ""), form.formatted("007")));
         assertEquals(List.of(1_000L, 2_000L),
             parse(Setting.durations("x", "1s", "1us", "1h", ""), form.formatted("1us; 2us,")));
@@ -98,7 +99,7 @@ class TypedValuesTest
     }
 
     @ParameterizedTest
-    @CsvSource(quoteCharacter = '`', value = {"'/srv/a', quotes", "\"/srv/a\", quotes", "$HOME/a, variable",
+    @CsvSource(quoteCharacter = '`', value = {"'/srv/a, quotes", "\"/srv\"/a, quotes", "$HOME/a, variable",
         "/srv/${USER}, variable", "~bob/a, user's name", "/srv/m\ufffdller, UTF-8"})
     void shouldRejectAPathThatWasMeantOtherwise(final String text, final String cause)
     {

@@ -26,6 +26,12 @@ public final class PropertiesFile
         return path.toString().toLowerCase(Locale.ROOT).endsWith(".properties");
     }
 
+    /** A value without the comment after it. A # within quotes at its start belongs to the value. */
+    public static String withoutComment(final String value)
+    {
+        return value.replaceFirst("^((?:\"[^\"]*+\"|'[^']*+')?+.*?)\\h#.*", "$1");
+    }
+
     /** The values as they are written, with the blanks after them. */
     public static Map<String, String> parse(final TextFile file, final Consumer<String> warnings)
     {
