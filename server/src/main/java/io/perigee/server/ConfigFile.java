@@ -141,7 +141,7 @@ public final class ConfigFile
     private static void refuseRocketMq(final TextFile file)
     {
         final Map<String, String> values = PropertiesFile.parse(file, (warning) -> {});
-        if (values.keySet().stream().anyMatch(RocketMqSettings::isKey))
+        if (values.keySet().stream().anyMatch(RocketMqSettings.keys()::contains))
         {
             values.keySet().removeIf((key) -> !key.matches("[A-Za-z]\\w*") || "perigee".equals(key));
             throw new CommandException(ErrorCode.CONFIGURATION_INVALID,

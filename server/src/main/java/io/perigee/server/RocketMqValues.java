@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.nameserver.NameServerContext;
+import io.perigee.server.input.PropertiesFile;
 import io.perigee.settings.TypedText;
 import org.agrona.BitUtil;
 
@@ -23,6 +24,8 @@ final class RocketMqValues
     private static final String QUEUES = "defaultTopicQueueNums";
     private static final String AUTO_CREATE = "autoCreateTopicEnable";
     private static final String REPLICAS = "inSyncReplicas";
+    private static final String DELETE_RATIO = "diskSpaceCleanForciblyRatio";
+    private static final String DELETE_EARLY = "cleanFileForciblyEnable";
     private static final String BIND = "bindAddress";
     private static final String WILDCARD = "0.0.0.0";
     private static final int MAX_SEGMENT_LENGTH = 1 << 30;
@@ -44,7 +47,7 @@ final class RocketMqValues
 
     RocketMqValues(final Map<String, String> values)
     {
-        values.forEach((key, value) -> put(key, TypedText.unquote(value).replaceFirst("\\s+#.*", ""), ""));
+        values.forEach((key, value) -> put(key, TypedText.unquote(PropertiesFile.withoutComment(value)), ""));
         resolveDisk();
         resolveLengths();
         resolveTopics();
@@ -70,8 +73,16 @@ final class RocketMqValues
     private void resolveDisk()
     {
         limit("diskSpaceWarningLevelRatio", 90, 35, 90);
-        limit("diskSpaceCleanForciblyRatio", 85, 30, 85);
+        limit(DELETE_RATIO, 85, 30, 85);
         limit("diskMaxUsedSpaceRatio", 75, 10, 95);
+        if ("false".equalsIgnoreCase(text(DELETE_EARLY)))
+        {
+            leaveOut(DELETE_RATIO, DELETE_EARLY + " is false");
+        }
+        else if (has(DELETE_RATIO))
+        {
+            leaveOut(DELETE_EARLY, JournalContext.DISK_DELETE_PERCENT + " turns it on");
+        }
     }
 
     private void resolveLengths()
@@ -117,6 +128,11 @@ final class RocketMqValues
         if ("true".equalsIgnoreCase(text("enableDLegerCommitLog")))
         {
             leaveOut("brokerRole", "a Raft group elects its leader");
+        }
+        if ("SLAVE".equalsIgnoreCase(text("brokerRole")) && "true".equalsIgnoreCase(text("asyncLearner")))
+        {
+            put("brokerRole", "mirror", "with asyncLearner");
+            entries.remove(lower("asyncLearner"));
         }
         if (!"SYNC_MASTER".equalsIgnoreCase(text("brokerRole")))
         {

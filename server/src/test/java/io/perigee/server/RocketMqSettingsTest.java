@@ -1,6 +1,7 @@
 package io.perigee.server;
 
 import io.perigee.server.terminal.CommandException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -8,14 +9,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 class RocketMqSettingsTest
 {
+    /** The settings for which RocketMQ's broker.conf and namesrv.conf have no key. */
+    private static final String PERIGEE_ONLY = String.join("|",
+        "(client|gateway|driver|transport)\\..*", "cores", "security.mode", "raft.election.timeout",
+        "broker.(idle.strategy|slow.client.timeout|checkpoint.length|large.messages|trace.interval|admin.token)",
+        "broker.(slave.absence|cores|warm.up)", "(broker|nameserver).max.*", "nameserver.revoked",
+        "journal.(retention.length|disk.reserve|scrub.interval|accept.loss.from|direct.io)");
+
     @TempDir
     private Path directory;
 
@@ -45,6 +58,14 @@ class RocketMqSettingsTest
         scanNotActiveBrokerInterval=600000                  | nameserver.scan.interval=120000ms
         storePathRootDir=/a"b                               | journal.directory=/a"b
         cleanResourceInterval=10000 diskMaxUsedSpaceRatio=x | ''
+        cleanFileForciblyEnable=false diskSpaceCleanForciblyRatio=80 | journal.disk.delete.percent=100
+        cleanFileForciblyEnable=true diskSpaceCleanForciblyRatio=80  | journal.disk.delete.percent=80
+        brokerRole=SLAVE asyncLearner=true                  | broker.role=mirror
+        slaveReadEnable=false enablePropertyFilter=true     | broker.slave.read.lag=0
+        transactionTimeOut=6000                             | broker.transaction.timeout=6000ms
+        transactionCheckInterval=30000                      | broker.transaction.check.interval=30000ms
+        transactionCheckMax=5                               | broker.transaction.max.checks=5
+        aclEnable=true authenticationEnabled=true           | ''
         """)
     void shouldTranslateKeysThatDependOnEachOther(final String lines, final String expected) throws IOException
     {
@@ -55,5 +76,30 @@ class RocketMqSettingsTest
         assertEquals("{" + expected + "}",
             new TreeMap<>(ConfigFile.read(file, (warning) -> fail(warning))).toString().replace("perigee.", ""),
             answer);
+    }
+
+    @Test
+    void shouldNameEverySettingThatRocketMqHasToo()
+    {
+        final String table = wholeTable();
+
+        assertEquals(List.of(), KnownSettings.names().stream()
+            .filter((name) -> !name.matches("perigee\\.(" + PERIGEE_ONLY + ")") && !table.contains(name)).toList(),
+            "Add RocketMQ's key to RocketMqSettings, or the setting to PERIGEE_ONLY");
+    }
+
+    @Test
+    void shouldNameOnlyCommandsThatExist() throws IOException
+    {
+        final String commands = Files.readString(Path.of("..", "docs", "reference", "commands.md"));
+
+        Pattern.compile("'perigee ([^']+)'").matcher(wholeTable()).results()
+            .forEach((command) -> assertTrue(commands.contains(command.group(1)), command.group()));
+    }
+
+    private static String wholeTable()
+    {
+        return RocketMqSettings.keys().stream().map((key) -> RocketMqSettings.translate(Map.of(key, "1")))
+            .collect(Collectors.joining("\n"));
     }
 }
