@@ -48,6 +48,7 @@ final class RocketMqValues
     RocketMqValues(final Map<String, String> values)
     {
         values.forEach((key, value) -> put(key, TypedText.unquote(PropertiesFile.withoutComment(value)), ""));
+        values.keySet().stream().filter((key) -> !has(key)).forEach((key) -> leaveOut(key, "it is empty"));
         resolveDisk();
         resolveLengths();
         resolveTopics();

@@ -65,6 +65,7 @@ class RocketMqSettingsTest
         transactionTimeOut=6000                             | broker.transaction.timeout=6000ms
         transactionCheckInterval=30000                      | broker.transaction.check.interval=30000ms
         transactionCheckMax=5                               | broker.transaction.max.checks=5
+        brokerName= storePathRootDir=""                     | ''
         aclEnable=true authenticationEnabled=true           | ''
         """)
     void shouldTranslateKeysThatDependOnEachOther(final String lines, final String expected) throws IOException
