@@ -5,11 +5,12 @@ import org.agrona.collections.Hashing;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Joins the {@link Pieces} that arrive at a socket. A frame is dropped if one of its pieces is missing or out of order,
+ * Joins the {@link Pieces} that arrive at a socket, in any order. A frame is dropped if one of its pieces is missing,
  * or if another frame takes its slot; the stream then repairs that loss. Safe for arbitrary input: the memory is
  * bounded, and the caller checks a joined frame like any datagram. Belongs to Aeron's receiver.
  */
@@ -30,7 +31,7 @@ public final class PieceAssembler
     }
 
     /**
-     * Take a piece. If it is the last one, its frame replaces it in the buffer.
+     * Take a piece. If it is the last missing one, its frame replaces it in the buffer.
      *
      * @return whether the buffer has a frame now.
      */
@@ -46,25 +47,21 @@ public final class PieceAssembler
             return false;
         }
 
-        final int index = Hashing.hash(Hashing.compoundKey(source.hashCode(), number), SLOT_COUNT - 1);
+        // The frames of one source that overtake each other never share a slot.
+        final int index = Hashing.hash(source.hashCode()) + number & SLOT_COUNT - 1;
         if (null == slots[index])
         {
             slots[index] = new Slot();
         }
         final Slot slot = slots[index];
-        final boolean isOfSlot = number == slot.number && total == slot.total && source.equals(slot.source);
-        if (0 == place && !isOfSlot)
+        if (number != slot.number || total != slot.total || !source.equals(slot.source))
         {
             slot.start(source, number, total);
         }
-        else if (!isOfSlot || place != slot.length)
-        {
-            return false;
-        }
 
         header.getBytes(Pieces.HEADER_LENGTH, slot.bytes, place, length);
-        slot.length += length;
-        if (slot.length < total)
+        slot.arrived.set(place, place + length);
+        if (slot.arrived.nextClearBit(0) < total)
         {
             return false;
         }
@@ -75,19 +72,20 @@ public final class PieceAssembler
 
     private static final class Slot
     {
+        /** A bit for each byte. */
+        private final BitSet arrived = new BitSet(PathMtu.ETHERNET_LENGTH);
         private byte[] bytes = new byte[PathMtu.ETHERNET_LENGTH];
         /** Null if the slot is free. */
         private InetSocketAddress source;
         private int number;
         private int total;
-        private int length;
 
         void start(final InetSocketAddress newSource, final int newNumber, final int newTotal)
         {
             source = newSource;
             number = newNumber;
             total = newTotal;
-            length = 0;
+            arrived.clear();
             bytes = bytes.length < total ? new byte[total] : bytes;
         }
     }

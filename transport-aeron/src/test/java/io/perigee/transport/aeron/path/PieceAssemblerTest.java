@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -24,7 +26,7 @@ class PieceAssemblerTest
     private final ByteBuffer buffer = ByteBuffer.allocate(MAX_FRAME_LENGTH);
 
     @Test
-    void shouldJoinAFrameOfAnyLengthFromPiecesThatFit()
+    void shouldJoinAFrameOfAnyLengthFromPiecesThatFitInAnyOrder()
     {
         Seeds.all(200).forEach((seed) ->
         {
@@ -32,6 +34,7 @@ class PieceAssemblerTest
             final int limit = random.nextInt(PathMtu.MIN_LENGTH, 4097);
             final byte[] frame = bytes(random, random.nextInt(limit + 1, MAX_FRAME_LENGTH + 1));
             final List<byte[]> pieces = divide(random.nextInt(), frame, limit);
+            Collections.shuffle(pieces, new Random(seed));
 
             assertTrue(pieces.stream().allMatch((piece) -> piece.length <= limit), replay(seed));
             assertArrayEquals(frame, receive(pieces, 1).get(0), replay(seed));
