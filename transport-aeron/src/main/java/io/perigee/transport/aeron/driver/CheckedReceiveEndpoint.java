@@ -244,7 +244,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         final int insertedLength = super.onDataPacket(header, buffer, length, srcAddress, transportIndex);
         if (insertedLength > 0)
         {
-            gaps.onDatagram(header, length, srcAddress);
+            gaps.onDatagram(header, length, srcAddress, clock.nanoTime());
         }
 
         return insertedLength;
@@ -262,6 +262,22 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         if (null != paths && gaps.hasStream(header.sessionId(), header.streamId()))
         {
             paths.onProbe(header, length, srcAddress, clock.nanoTime());
+            gaps.onProbe(header, length, srcAddress);
+        }
+    }
+
+    @Override
+    public final void sendNakMessage(
+        final ImageConnection[] sources,
+        final int sessionId,
+        final int streamId,
+        final int termId,
+        final int termOffset,
+        final int length)
+    {
+        if (gaps.mayRequest(sessionId, streamId, termId, termOffset, clock.nanoTime()))
+        {
+            super.sendNakMessage(sources, sessionId, streamId, termId, termOffset, length);
         }
     }
 

@@ -8,13 +8,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * <p>
  * A probe follows the data through the same queues, so its answer shows that all earlier bytes have <em>passed</em>:
  * they have arrived or were dropped. A <em>round</em> ends when bytes that were sent in it have passed.
- * {@link RoundTrips} defines the target and the floor.
+ * {@link RoundTrips} defines the target and the floor, and {@link Phase} lists the phases.
  * <ol>
- * <li>A window that is in use grows while round trips meet the target. As in CUBIC, it grows slowly near the
- *     <em>ceiling</em>, where it last met congestion, and quickly far from there. A new window doubles in each
- *     round.</li>
+ * <li>A window that is in use grows while round trips meet the target.</li>
  * <li>A loss behind a queue is congestion. The window loses a fifth, once in a round, and the lost bytes.</li>
- * <li>A loss without a queue is noise, unless such losses are frequent. Then the window loses the lost bytes.</li>
+ * <li>A loss without a queue is noise, unless such losses are frequent. Then the window loses the excess.</li>
  * <li>If all round trips of an interval miss the target, the window shrinks to meet it. So votes, beats and other
  *     programs find a short queue. A backlog in the receiver's socket does not count: flow control limits it, and it
  *     keeps the receiver busy while the sender's thread pauses.</li>
@@ -24,6 +22,18 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  */
 final class CongestionWindow
 {
+    enum Phase
+    {
+        /** The window has met no congestion, and doubles in each round. */
+        START,
+        /** As in CUBIC, the window grows slowly near its <em>ceiling</em>, where it last met congestion. */
+        AVOIDANCE,
+        /** The window was reduced. Answers and losses of the bytes that left before say nothing about it. */
+        RECOVERY,
+        /** No new data leaves until all bytes have passed. */
+        DRAIN
+    }
+
     static final int DATAGRAM_LENGTH = PathMtu.ETHERNET_LENGTH;
     static final int MIN_LENGTH = 3 * DATAGRAM_LENGTH;
     static final int INITIAL_LENGTH = 32 * 1024;
@@ -46,7 +56,10 @@ final class CongestionWindow
     /** The share of losses is that of about so many bytes, or of so much time. */
     private static final int RECENT_LENGTH = 1024 * 1024;
     private static final long RECENT_NS = SECONDS.toNanos(10);
-    /** A sender may catch up with so much time, for which its thread can sleep, or with so many bytes. */
+    /**
+     * A sender may catch up with so much time, for which its thread can sleep, or with so many bytes. Such bursts can
+     * overflow a short queue again and again, so losses halve the time.
+     */
     private static final long BURST_NS = MILLISECONDS.toNanos(4);
     private static final int BURST_LENGTH = 16 * 1024;
     private static final int PROBE_SPACING_LENGTH = 8 * 1024;
@@ -58,10 +71,19 @@ final class CongestionWindow
     private static final long UNKNOWN_NS = Long.MAX_VALUE;
 
     private final RoundTrips roundTrips = new RoundTrips();
+    private Phase phase = Phase.START;
+    /** The bytes that were sent before the last recovery or drain. */
+    private long phaseStartBytes;
     private int length = INITIAL_LENGTH;
     private long ceilingLength;
+    /** The passed bytes that the window has grown for. */
+    private long grownBytes;
     private long sentBytes;
     private long passedBytes;
+    /** The passed bytes at the last two times at which they were noted, and the later time. */
+    private long settledBytes;
+    private long settlingBytes;
+    private long settlingNs;
     /** The last time at which a pause ended, or a datagram's length had been sent; and the bytes up to then. */
     private long markNs;
     private long markBytes;
@@ -70,8 +92,6 @@ final class CongestionWindow
     private long probedBytes;
     private long probeNs;
     private long probeIntervalNs;
-    /** Answers and losses up to here say nothing about the window after its last reduction. */
-    private long reducedBytes;
     private long roundEndBytes;
     private long peakBytes;
     private long lastPeakBytes;
@@ -83,9 +103,6 @@ final class CongestionWindow
     /** Whether the window has held data back in the last interval, or all its round trips have met a queue. */
     private boolean isLinkFull;
     private int missCount;
-    private boolean isDraining;
-    /** A drain ends when the bytes up to here have passed. */
-    private long drainBytes;
     private long drainedNs;
     private long recentBytes;
     private long recentLostBytes;
@@ -94,6 +111,7 @@ final class CongestionWindow
     CongestionWindow(final long nowNs)
     {
         markNs = nowNs;
+        settlingNs = nowNs;
         nextSendNs = nowNs;
         halvedNs = nowNs;
         intervalStartNs = nowNs;
@@ -111,7 +129,7 @@ final class CongestionWindow
 
     boolean isFull()
     {
-        return isDraining || sentBytes - passedBytes >= length;
+        return Phase.DRAIN == phase || sentBytes - passedBytes >= length;
     }
 
     void onSent(final int bytes, final long nowNs)
@@ -122,6 +140,7 @@ final class CongestionWindow
         {
             // Less than a datagram in two round trips builds no queue. Such a pause saves sparse traffic most probes.
             passedBytes = sentBytes;
+            grownBytes = sentBytes;
             isLinkFull = false;
             startInterval(nowNs);
         }
@@ -136,7 +155,8 @@ final class CongestionWindow
 
         if (roundTrips.floorNs() > BURST_NS)
         {
-            final long earliestNs = nowNs - Math.max(BURST_NS, paceNs(BURST_LENGTH));
+            final long burstNs = lossPpm() > FREQUENT_LOSS_PPM / 4 ? BURST_NS / 2 : BURST_NS;
+            final long earliestNs = nowNs - Math.max(burstNs, paceNs(BURST_LENGTH));
             nextSendNs = (nextSendNs - earliestNs < 0 ? earliestNs : nextSendNs) + paceNs(bytes);
         }
     }
@@ -178,14 +198,16 @@ final class CongestionWindow
         }
 
         roundTrips.add(fullRttNs, nowNs);
-        final long rttNs = Math.max(roundTrips.floorNs(), fullRttNs - Math.max(0, Math.min(backlogNs, MAX_BACKLOG_NS)));
-        roundRttNs = Math.min(roundRttNs, rttNs);
-        if (isInUse() && bytes > reducedBytes)
+        final long excusedNs = Math.max(0, Math.min(backlogNs, MAX_BACKLOG_NS));
+        roundRttNs = Math.min(roundRttNs, Math.max(roundTrips.floorNs(), fullRttNs - excusedNs));
+        if (Phase.RECOVERY == phase && bytes > phaseStartBytes)
         {
-            resize(length + stepLength(rttNs) * Math.min(length, bytes - passedBytes) / length);
+            enter(Phase.AVOIDANCE);
         }
+        grow(bytes, fullRttNs - excusedNs);
         passedBytes = bytes;
-        if (isDraining)
+        settledBytes(nowNs);
+        if (Phase.DRAIN == phase)
         {
             drain(nowNs);
         }
@@ -204,17 +226,22 @@ final class CongestionWindow
     void onLoss(final int bytes)
     {
         recentLostBytes += bytes;
-        final boolean isCongested = roundTrips.hasQueue();
-        if (isCongested && passedBytes >= reducedBytes)
+        final int excessPpm = lossPpm() - FREQUENT_LOSS_PPM;
+        if (roundTrips.hasQueue())
         {
-            final long usedLength = usedLength();
-            reduce(usedLength * 4 / 5);
-            ceilingLength = usedLength * 9 / 10;
-        }
-        if (isCongested || lossPpm() > FREQUENT_LOSS_PPM)
-        {
+            if (Phase.START == phase || Phase.AVOIDANCE == phase)
+            {
+                ceilingLength = usedLength() * 9 / 10;
+                reduce(usedLength() * 4 / 5);
+            }
             resize(usedLength() - bytes);
-            ceilingLength = isCongested ? Math.max(length, ceilingLength - bytes) : length;
+            ceilingLength = Math.max(length, ceilingLength - bytes);
+        }
+        else if (excessPpm > 0)
+        {
+            final boolean isBusy = roundTrips.smoothNs() > roundTrips.busyNs();
+            resize(usedLength() - (isBusy ? bytes : (long)bytes * excessPpm / lossPpm()));
+            onCeiling();
         }
     }
 
@@ -235,9 +262,19 @@ final class CongestionWindow
         return sentBytes;
     }
 
-    long passedBytes()
+    /**
+     * The bytes that had passed at least a quarter of a round trip ago. A probe can overtake data, and its answer a
+     * request, so a request proves the loss only of these bytes.
+     */
+    long settledBytes(final long nowNs)
     {
-        return passedBytes;
+        if (nowNs - settlingNs >= roundTrips.floorNs() / 4)
+        {
+            settledBytes = settlingBytes;
+            settlingBytes = passedBytes;
+            settlingNs = nowNs;
+        }
+        return settledBytes;
     }
 
     int length()
@@ -257,13 +294,28 @@ final class CongestionWindow
         return (int)(1_000_000 * recentLostBytes / Math.max(Math.max(SPARSE_LENGTH, recentBytes), recentLostBytes));
     }
 
+    /** A single late answer may have been overtaken, so the next one earns its growth too. */
+    private void grow(final long bytes, final long rttNs)
+    {
+        final boolean isLate = rttNs > roundTrips.targetNs();
+        if (isLate && roundTrips.currentNs() <= roundTrips.targetNs())
+        {
+            return;
+        }
+        if (isInUse() && (Phase.START == phase || Phase.AVOIDANCE == phase))
+        {
+            resize(length + stepLength(isLate) * Math.min(length, bytes - grownBytes) / length);
+        }
+        grownBytes = bytes;
+    }
+
     private void endRound(final long nowNs)
     {
         if (roundRttNs > roundTrips.targetNs())
         {
-            ceilingLength = length;
+            onCeiling();
         }
-        if (roundEndBytes >= reducedBytes)
+        if (roundEndBytes >= phaseStartBytes)
         {
             intervalRttNs = Math.min(intervalRttNs, roundRttNs);
             if (nowNs - intervalStartNs >= INTERVAL_NS)
@@ -285,16 +337,15 @@ final class CongestionWindow
         final boolean isBusy = flightPeakBytes() >= MIN_LENGTH;
         if (isBusy && isDrainDue(isMissed, nowNs - drainedNs))
         {
-            isDraining = true;
-            drainBytes = sentBytes;
+            enter(Phase.DRAIN);
         }
         else if (isBusy && isMissed)
         {
             reduce(Math.max(usedLength() / 2, fittingLength));
-            ceilingLength = length;
+            onCeiling();
         }
         missCount = isMissed ? missCount + 1 : 0;
-        isLinkFull = wasFull || intervalRttNs > (roundTrips.floorNs() + roundTrips.targetNs()) / 2;
+        isLinkFull = wasFull || intervalRttNs > roundTrips.busyNs();
         startInterval(nowNs);
     }
 
@@ -316,21 +367,38 @@ final class CongestionWindow
 
     private void drain(final long nowNs)
     {
-        if (passedBytes >= drainBytes)
+        if (passedBytes >= phaseStartBytes)
         {
-            isDraining = false;
+            enter(Phase.RECOVERY);
             drainedNs = nowNs;
             startInterval(nowNs);
             roundTrips.onDrained();
             probeNs = nowNs - SPARSE_NS; // The next datagram gets a probe.
-            reducedBytes = sentBytes + 1;
         }
     }
 
     private void reduce(final long newLength)
     {
         resize(newLength);
-        reducedBytes = sentBytes;
+        enter(Phase.RECOVERY);
+    }
+
+    private void onCeiling()
+    {
+        ceilingLength = length;
+        if (Phase.START == phase)
+        {
+            enter(Phase.AVOIDANCE);
+        }
+    }
+
+    private void enter(final Phase newPhase)
+    {
+        phase = newPhase;
+        if (Phase.AVOIDANCE != newPhase)
+        {
+            phaseStartBytes = sentBytes;
+        }
     }
 
     private void resize(final long newLength)
@@ -349,15 +417,15 @@ final class CongestionWindow
     }
 
     /** The growth in a round. Beside flows that fill the queue the floor is uncertain, so it never stops there. */
-    private long stepLength(final long rttNs)
+    private long stepLength(final boolean isLate)
     {
-        if (rttNs > roundTrips.targetNs())
+        if (isLate)
         {
             return roundTrips.hasLongForeignQueue() ? DATAGRAM_LENGTH : 0;
         }
 
         final long distance = length < ceilingLength ? (ceilingLength - length) / 2 : length - ceilingLength;
-        return Math.max(DATAGRAM_LENGTH, Math.min(length, distance));
+        return Phase.START == phase ? length : Math.max(DATAGRAM_LENGTH, Math.min(length, distance));
     }
 
     private long flightPeakBytes()

@@ -2,20 +2,18 @@ package io.perigee.transport.aeron.path;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.aeron.protocol.HeaderFlyweight;
-import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 
 /**
- * Notices a datagram that does not follow the last one of its stream, and requests the missing bytes at once. Aeron's
- * conductor requests only the first gap of a stream, so each further one would cost a round trip. The conductor still
- * repeats that request and finds the gap at the end of a term, and it may be asleep. A false alarm, as at the start of
- * a stream or the end of a term, costs one wake-up.
+ * Notices a datagram that does not follow the last one of its stream, and passes the gap to {@link GapRequests}.
+ * Aeron's conductor requests only the first gap of a stream, so each further one would cost a round trip. The conductor
+ * still repeats that request and finds the gap at the end of a term, and it may be asleep. A false alarm, as at the
+ * start of a stream or the end of a term, costs one wake-up.
  */
 public final class GapWatch
 {
@@ -26,16 +24,12 @@ public final class GapWatch
 
     /** Term id and offset after the newest datagram, by stream and session. */
     private final Long2LongHashMap expected = new Long2LongHashMap(UNKNOWN);
-    private final ByteBuffer datagram = ByteBuffer.allocateDirect(NakFlyweight.HEADER_LENGTH);
-    private final NakFlyweight nak = new NakFlyweight(datagram);
-    private final DatagramSink socket;
+    private final GapRequests requests;
     private Runnable onGap = () -> {};
 
     public GapWatch(final DatagramSink socket)
     {
-        this.socket = socket;
-        nak.version(HeaderFlyweight.CURRENT_VERSION).headerType(HeaderFlyweight.HDR_TYPE_NAK)
-            .frameLength(NakFlyweight.HEADER_LENGTH);
+        requests = new GapRequests(socket);
     }
 
     public void onGap(final Runnable wakeConductor)
@@ -57,7 +51,16 @@ public final class GapWatch
         return UNKNOWN != known && knownLength > 0 && knownLength != length;
     }
 
-    public void onDatagram(final DataHeaderFlyweight header, final int length, final InetSocketAddress source)
+    public void onProbe(final RttMeasurementFlyweight probe, final int length, final InetSocketAddress source)
+    {
+        if (Probes.hasFigures(probe, length))
+        {
+            requests.onProbe(source);
+        }
+    }
+
+    public void onDatagram(
+        final DataHeaderFlyweight header, final int length, final InetSocketAddress source, final long nowNs)
     {
         if (expected.size() >= MAX_STREAMS)
         {
@@ -66,30 +69,56 @@ public final class GapWatch
 
         final long start = Hashing.compoundKey(header.termId(), header.termOffset());
         final long next = start + termBytes(header, length);
-        final long key = Hashing.compoundKey(header.streamId(), header.sessionId());
-        final long known = expected.put(key, next);
-        // A probe may repeat the last datagram.
-        if (start == known || next == known)
-        {
-            return;
-        }
-
+        final long stream = Hashing.compoundKey(header.streamId(), header.sessionId());
+        final long known = expected.put(stream, next);
         final int termDistance = header.termId() - (int)(known >> Integer.SIZE);
-        if (UNKNOWN != known && Math.abs(termDistance) <= 1)
+        if (start != known && UNKNOWN != known && Math.abs(termDistance) <= 1)
         {
-            final int offset = 0 == termDistance ? (int)known : 0;
-            if (termDistance < 0 || 0 == termDistance && next < known)
+            if (termDistance < 0 || 0 == termDistance && start < known)
             {
-                expected.put(key, known);
+                expected.put(stream, termDistance < 0 ? known : Math.max(known, next));
+                requests.onOldData(stream, start, next, Resent.isMarked(header), nowNs);
             }
-            else if (header.termOffset() > offset)
+            else
             {
-                nak.sessionId(header.sessionId()).streamId(header.streamId()).termId(header.termId())
-                    .termOffset(offset).length(header.termOffset() - offset);
-                socket.send(datagram.clear(), source);
+                onGap(stream, known, start, source, nowNs);
             }
         }
-        onGap.run();
+        requests.requestDue(nowNs);
+
+        // A probe may repeat the last datagram.
+        if (start != known && next != known)
+        {
+            onGap.run();
+        }
+    }
+
+    /** Whether a request of Aeron's conductor may leave. Its repeats are the timer of the gaps that wait. */
+    public boolean mayRequest(
+        final int sessionId, final int streamId, final int termId, final int termOffset, final long nowNs)
+    {
+        final boolean mayLeave = requests.mayRequest(
+            Hashing.compoundKey(streamId, sessionId), Hashing.compoundKey(termId, termOffset), nowNs);
+        if (!mayLeave)
+        {
+            onGap.run();
+        }
+        return mayLeave;
+    }
+
+    private void onGap(
+        final long stream, final long known, final long start, final InetSocketAddress source, final long nowNs)
+    {
+        final long termStart = start - (int)start;
+        final boolean isNewTerm = known - (int)known != termStart;
+        if (isNewTerm)
+        {
+            requests.onGap(stream, known, GapRequests.END_OF_TERM, source, nowNs);
+        }
+        if (start > termStart)
+        {
+            requests.onGap(stream, isNewTerm ? termStart : known, start, source, nowNs);
+        }
     }
 
     /** The bytes of its term that a checked datagram stands for: none for a heartbeat, and more if padding ends it. */

@@ -25,7 +25,7 @@ final class Gaps
     /**
      * Add a reported range.
      *
-     * @param passedBytes of the path.
+     * @param passedBytes of the path, so long ago that none of them can still arrive.
      * @return the bytes that must be resent in addition; 0 for a repeated report.
      */
     int add(final long position, final int length, final long passedBytes)
@@ -41,7 +41,13 @@ final class Gaps
             }
             else if (position >= gap.position && position < gap.endPosition)
             {
-                return position == gap.position && gap.firstResentBytes <= passedBytes ? restart(gap) : 0;
+                if (position != gap.position || gap.firstResentBytes > passedBytes)
+                {
+                    return 0;
+                }
+                // The start of a long gap was lost again. Its later parts can still be on their way.
+                endPosition = Math.min(endPosition, gap.firstEndPosition);
+                gap.startAt(endPosition);
             }
             else if (position < gap.position)
             {
@@ -96,8 +102,11 @@ final class Gaps
         if (length > 0)
         {
             gap.unsentPosition += length;
-            gap.firstResentBytes = Math.min(gap.firstResentBytes, sentBytes);
             gap.resentBytes = sentBytes;
+            if (Long.MAX_VALUE == gap.firstResentBytes)
+            {
+                gap.startAt(gap.position);
+            }
             unsentCount -= 0 == gap.unsentLength() ? 1 : 0;
         }
     }
@@ -106,17 +115,6 @@ final class Gaps
     {
         count = 0;
         unsentCount = 0;
-    }
-
-    /** The start of a long gap was lost again, before its end has passed. */
-    private int restart(final Gap gap)
-    {
-        final int resentLength = (int)(gap.unsentPosition - gap.position);
-        unsentCount += 0 == gap.unsentLength() ? 1 : 0;
-        gap.unsentPosition = gap.position;
-        gap.firstResentBytes = Long.MAX_VALUE;
-        countLoss(gap.position);
-        return resentLength;
     }
 
     /** Only the first gap of a stream is reported again, so one count is enough. */
@@ -151,6 +149,7 @@ final class Gaps
         /** The sent bytes of the path after the first and the last resent part. */
         private long firstResentBytes;
         private long resentBytes;
+        private long firstEndPosition;
 
         long unsentPosition()
         {
@@ -160,6 +159,14 @@ final class Gaps
         int unsentLength()
         {
             return (int)(endPosition - unsentPosition);
+        }
+
+        /** All that was resent from a position on becomes the first part. */
+        private void startAt(final long newPosition)
+        {
+            position = newPosition;
+            firstEndPosition = unsentPosition;
+            firstResentBytes = newPosition < unsentPosition ? resentBytes : Long.MAX_VALUE;
         }
     }
 }

@@ -112,7 +112,12 @@ final class Path
             return true;
         }
         final int paddingPercent = window.areBytesScarce() ? SCARCE_PADDING_PERCENT : PADDING_PERCENT;
-        return stream.bundle().tryFlush(receiver, stream.mayPad() ? paddingPercent : 0, nowNs);
+        final boolean isFlushed = stream.bundle().tryFlush(receiver, stream.mayPad() ? paddingPercent : 0, nowNs);
+        if (stream.bundle().isRefused(nowNs))
+        {
+            mtu.onDoubt(nowNs);
+        }
+        return isFlushed;
     }
 
     /**
@@ -145,7 +150,7 @@ final class Path
     void onLoss(final int length, final boolean isRepeated, final long nowNs)
     {
         window.onLoss(length);
-        mtu.onLoss(nowNs);
+        mtu.onDoubt(nowNs);
         if (isRepeated)
         {
             mtu.onRepeatedLoss();
@@ -228,7 +233,15 @@ final class Path
     {
         for (int length = mtu.wantedLength(); length > mtu.length(); length = PathMtu.usualLengthBelow(length))
         {
-            socket.send(socket.probes().ofSearch(stream, length, figures), receiver);
+            final ByteBuffer probe = socket.probes().ofSearch(stream, length, figures);
+            if (mtu.risksFragments(length))
+            {
+                socket.sendUnfragmented(probe, receiver);
+            }
+            else
+            {
+                socket.send(probe, receiver);
+            }
         }
     }
 

@@ -62,10 +62,16 @@ public final class PathMtu
         wantedLength = Math.max(wantedLength, mtuLength);
     }
 
-    /** Longer datagrams than Ethernet's are for paths without loss, because a lost fragment loses all the others. */
-    void onLoss(final long nowNs)
+    /** Whether the kernel may fragment datagrams of a length, although shorter ones would fit. */
+    boolean risksFragments(final int datagramLength)
     {
-        if (mayFragment && length > ETHERNET_LENGTH)
+        return mayFragment && datagramLength > ETHERNET_LENGTH;
+    }
+
+    /** A datagram was lost, or the kernel has refused to segment a call. The path may have become shorter. */
+    void onDoubt(final long nowNs)
+    {
+        if (risksFragments(length))
         {
             length = ETHERNET_LENGTH;
             searchNs = nowNs;

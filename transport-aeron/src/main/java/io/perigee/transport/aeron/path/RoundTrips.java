@@ -1,5 +1,7 @@
 package io.perigee.transport.aeron.path;
 
+import java.util.Arrays;
+
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -21,8 +23,11 @@ final class RoundTrips
     private static final int BASE_DIVISOR = 16;
     /** The own queue grows by half of the others' queue, up to this time. */
     private static final long MAX_SHARE_NS = MILLISECONDS.toNanos(25);
+    /** A power of two. */
+    private static final int RECENT_COUNT = 4;
 
-    private long lastNs;
+    private final long[] recentNs = new long[RECENT_COUNT];
+    private int count;
     private long smoothNs;
     private long baseNs;
     private long floorNs;
@@ -39,7 +44,11 @@ final class RoundTrips
             epochStartNs = nowNs;
         }
 
-        lastNs = rttNs;
+        if (0 == smoothNs)
+        {
+            Arrays.fill(recentNs, rttNs);
+        }
+        recentNs[count++ & RECENT_COUNT - 1] = rttNs;
         smoothNs = 0 == smoothNs ? rttNs : smoothNs + (rttNs - smoothNs) / 4;
         epochShortestNs = Math.min(epochShortestNs, rttNs);
         baseNs = Math.min(baseNs, rttNs);
@@ -70,10 +79,27 @@ final class RoundTrips
         return floorNs + OWN_QUEUE_NS + baseNs / BASE_DIVISOR + Math.min(MAX_SHARE_NS, (floorNs - baseNs) / 2);
     }
 
-    /** Whether the last round trip has met a queue. */
+    /** A longer round trip has met a part of the queue that the target allows. */
+    long busyNs()
+    {
+        return (floorNs + targetNs()) / 2;
+    }
+
+    /** The shortest of the last few round trips. A queue delays each of them, and a detour only some. */
+    long currentNs()
+    {
+        long shortestNs = Long.MAX_VALUE;
+        for (final long rttNs : recentNs)
+        {
+            shortestNs = Math.min(shortestNs, rttNs);
+        }
+        return shortestNs;
+    }
+
+    /** Whether the last round trips have met a queue. */
     boolean hasQueue()
     {
-        return lastNs - baseNs > SHORT_QUEUE_NS;
+        return currentNs() - baseNs > SHORT_QUEUE_NS;
     }
 
     boolean hasLongForeignQueue()

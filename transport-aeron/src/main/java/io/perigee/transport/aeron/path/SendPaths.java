@@ -20,6 +20,7 @@ public final class SendPaths
     private final Map<InetSocketAddress, Path> paths = new HashMap<>();
     private final Probes probes = new Probes();
     private final Pieces pieces = new Pieces();
+    private final Resent resent = new Resent();
     private final DatagramSink sink;
     private final Segmenter segmenter;
     private final NanoClock clock;
@@ -96,6 +97,19 @@ public final class SendPaths
         return sink.send(datagram, receiver);
     }
 
+    /** Without segmentation, nothing keeps the kernel from fragmenting the datagram. */
+    void sendUnfragmented(final ByteBuffer datagram, final InetSocketAddress receiver)
+    {
+        if (null == segmenter)
+        {
+            sink.send(datagram, receiver);
+        }
+        else
+        {
+            segmenter.sendUnfragmented(datagram, receiver);
+        }
+    }
+
     void onNarrow(final InetSocketAddress receiver, final int datagramLength)
     {
         table.onNarrow(receiver, datagramLength);
@@ -109,5 +123,10 @@ public final class SendPaths
     Pieces pieces()
     {
         return pieces;
+    }
+
+    Resent resent()
+    {
+        return resent;
     }
 }

@@ -27,8 +27,9 @@ public final class SendStream
         void resend(int termId, int termOffset, int length);
     }
 
-    /** Belongs to {@link Turns}. */
+    /** These two belong to {@link Turns}. */
     boolean isOwedTurn;
+    long servedRound;
 
     private final int sessionId;
     private final int streamId;
@@ -127,8 +128,9 @@ public final class SendStream
     public int sendAgain(final ByteBuffer datagram, final int termOffset)
     {
         final int length = datagram.remaining();
-        refusedOffset = path.trySend(this, datagram, Urgency.LOST, clock.nanoTime()) ? -1 : termOffset;
-        return refusedOffset < 0 ? length : 0;
+        final boolean isSent = path.trySend(this, socket.resent().mark(datagram), Urgency.LOST, clock.nanoTime());
+        refusedOffset = isSent ? -1 : termOffset;
+        return isSent ? length : 0;
     }
 
     /** The receiver lacks a range. It repeats that report until the range arrives. */
@@ -141,8 +143,8 @@ public final class SendStream
         }
 
         final long position = positionOf(termId, termOffset);
-        final int lostLength =
-            gaps.add(position, Math.min(length, termLength - termOffset), path.window().passedBytes());
+        final int lostLength = gaps.add(
+            position, Math.min(length, termLength - termOffset), path.window().settledBytes(clock.nanoTime()));
         if (0 == lostLength)
         {
             path.awaitPassing(this, clock.nanoTime());

@@ -7,17 +7,21 @@ package io.perigee.transport.aeron.path;
 final class Turns
 {
     private int owedCount;
-    /** Whether one of the refused streams was served, after which no other joins them. */
-    private boolean isServing;
+    /** A stream has one turn in each round. A round ends when no refused stream waits for its turn. */
+    private long round = 1;
 
     boolean isTurnOf(final SendStream stream)
     {
-        return !isServing || stream.isOwedTurn;
+        if (round == stream.servedRound && 0 == owedCount)
+        {
+            round++;
+        }
+        return round != stream.servedRound;
     }
 
     void onRefused(final SendStream stream)
     {
-        if (!isServing && !stream.isOwedTurn)
+        if (round != stream.servedRound && !stream.isOwedTurn)
         {
             stream.isOwedTurn = true;
             owedCount++;
@@ -27,10 +31,11 @@ final class Turns
     /** The stream has sent, or has left the path. */
     void onServed(final SendStream stream)
     {
+        stream.servedRound = round;
         if (stream.isOwedTurn)
         {
             stream.isOwedTurn = false;
-            isServing = --owedCount > 0;
+            owedCount--;
         }
     }
 }

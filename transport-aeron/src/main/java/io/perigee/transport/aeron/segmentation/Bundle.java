@@ -133,7 +133,8 @@ public final class Bundle
         return isEmpty();
     }
 
-    private boolean isRefused(final long nowNs)
+    /** Whether the kernel has recently refused a call with several datagrams. */
+    public boolean isRefused(final long nowNs)
     {
         return wasRefused && nowNs - refusedNs < RETRY_NS;
     }

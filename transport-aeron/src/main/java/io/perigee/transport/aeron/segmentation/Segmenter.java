@@ -45,6 +45,12 @@ public final class Segmenter
         return socket.send(pad(term, borders, first, end, segmentLength), segmentLength, receiver);
     }
 
+    /** Send one datagram as a segment, which the kernel refuses if it needs IP fragments. */
+    public void sendUnfragmented(final ByteBuffer datagram, final InetSocketAddress receiver)
+    {
+        socket.send(datagram, datagram.remaining(), receiver);
+    }
+
     private ByteBuffer pad(
         final ByteBuffer term, final int[] borders, final int first, final int end, final int segmentLength)
     {

@@ -88,6 +88,31 @@ class PathMtuTest
         assertEquals(0, sender.table.ofStream(0, 0).lossPpm());
     }
 
+    @ParameterizedTest
+    @CsvSource({"1472, 1408", "4472, 2816"})
+    void shouldNotTakeFragmentsForJumboFrames(final int routeLength, final int usedLength)
+    {
+        link.datagramLength = 8972;
+        final VirtualSender sender = new VirtualSender(link, 1, JUMBO_LENGTH);
+        sender.routeLength = routeLength;
+        link.run(1000);
+
+        assertEquals(usedLength, sender.longestLength);
+    }
+
+    @Test
+    void shouldKeepItsRateOnANarrowPathThatReordersThePieces()
+    {
+        link.datagramLength = 1252;
+        link.reorderedShare = 0.25;
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        link.run(3000);
+        final long bytes = sender.receivedBytes();
+        link.run(1000);
+
+        assertTrue(sender.receivedBytes() - bytes > link.bytesPerSecond * 0.7, sender.receivedBytes() - bytes + "");
+    }
+
     @Test
     void shouldNotReportAPathThatOnlyLacksJumboFramesAndLosesMuch()
     {

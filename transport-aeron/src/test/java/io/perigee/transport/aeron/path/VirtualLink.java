@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 
 /**
  * A router in virtual time: a queue that drops at its end, a rate, a delay, an MTU and random faults. The way back has
- * only the delay and the random loss.
+ * only the delay, the random loss and the late packets.
  */
 final class VirtualLink
 {
@@ -24,6 +24,8 @@ final class VirtualLink
     int datagramLength = 1472;
     double lossShare;
     double reorderedShare;
+    /** Of a reordered packet. */
+    long lateNs = 3 * MS;
     double doubledShare;
     long nowNs = Long.MAX_VALUE / 2;
     long offeredCount;
@@ -64,7 +66,7 @@ final class VirtualLink
         }
 
         freeNs = nowNs + queueNs() + (length + HEADERS_LENGTH) * 1_000_000_000L / bytesPerSecond;
-        at(freeNs + roundTripNs / 2 + (random.nextDouble() < reorderedShare ? MS : 0), onArrival);
+        at(freeNs + delayNs(), onArrival);
         if (random.nextDouble() < doubledShare)
         {
             at(freeNs + roundTripNs / 2 + MS, onArrival);
@@ -76,7 +78,7 @@ final class VirtualLink
     {
         if (random.nextDouble() >= lossShare)
         {
-            at(nowNs + roundTripNs / 2, onArrival);
+            at(nowNs + delayNs(), onArrival);
         }
     }
 
@@ -109,6 +111,11 @@ final class VirtualLink
             nowNs = endNs;
             hosts.forEach((host) -> host.accept(nowNs));
         }
+    }
+
+    private long delayNs()
+    {
+        return roundTripNs / 2 + (random.nextDouble() < reorderedShare ? lateNs : 0);
     }
 
     private record Event(long dueNs, long number, Runnable action)

@@ -42,6 +42,8 @@ final class VirtualSender
     boolean joinsPieces = true;
     /** Whether the socket takes datagrams. */
     boolean hasRoom = true;
+    /** The kernel fragments longer datagrams, and the link carries those as one. */
+    int routeLength = Integer.MAX_VALUE;
     /** Of the most bytes in one call. */
     int longestCallLength;
     long probeCount;
@@ -122,6 +124,10 @@ final class VirtualSender
     private int onSegments(final ByteBuffer datagrams, final int segmentLength, final InetSocketAddress address)
     {
         final int length = datagrams.remaining();
+        if (segmentLength > routeLength)
+        {
+            return SegmentSink.REFUSED;
+        }
         if (!hasRoom || SegmentSink.SINGLE == segmentLength)
         {
             return onDatagram(datagrams, address);
@@ -169,6 +175,7 @@ final class VirtualSender
             final long echo = probe.echoTimestampNs();
             probeCount++;
             table.onProbe(probe, received.position(), PEER, link.nowNs);
+            gaps.onProbe(probe, received.position(), PEER);
             link.sendBack(() ->
             {
                 streams.get(number).sender.onAnswer(echo, backlogNs);
@@ -232,7 +239,8 @@ final class VirtualSender
                 reportedNs = link.nowNs;
                 reportedCount = count;
                 link.sendBack(() -> confirmedCount = count);
-                if (count < highestCount && number >= deadCount)
+                if (count < highestCount && number >= deadCount &&
+                    gaps.mayRequest(number, 0, 0, count * FRAME_LENGTH, link.nowNs))
                 {
                     final int end = arrived.nextSetBit(count) < 0 ? highestCount : arrived.nextSetBit(count);
                     sendNak(count * FRAME_LENGTH, (end - count) * FRAME_LENGTH);
@@ -258,7 +266,7 @@ final class VirtualSender
                 arrived.set(frame);
                 highestCount = Math.max(highestCount, frame + 1);
             }
-            gaps.onDatagram(new DataHeaderFlyweight(received), length, PEER);
+            gaps.onDatagram(new DataHeaderFlyweight(received), length, PEER, link.nowNs);
         }
 
         private void resend(final int termId, final int termOffset, final int length)
