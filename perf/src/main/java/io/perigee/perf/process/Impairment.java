@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * @param bitsPerSecond    of the router's link to each host, with Ethernet's header.
  * @param queueLengthBytes that can wait for such a link; further packets are dropped.
  * @param lossPercent      of the packets, at random.
- * @param reorderPercent   of the packets are held back for up to 5 ms, so that later ones overtake them.
+ * @param reorderPercent   of the packets are late, so that later ones overtake them.
+ * @param lateNs           of each of those packets.
  * @param duplicatePercent of the packets arrive twice.
  * @param mtu              of each host's interface, in the place of 1,500. The router then drops fragments.
  * @param pathMtu          above which the router drops a packet, and sends no ICMP error.
@@ -21,6 +22,7 @@ public record Impairment(
     long queueLengthBytes,
     double lossPercent,
     double reorderPercent,
+    long lateNs,
     double duplicatePercent,
     int mtu,
     int pathMtu)
@@ -32,7 +34,7 @@ public record Impairment(
 
     public Impairment
     {
-        require(roundTripNs >= 0 && bitsPerSecond >= 0, "a round trip and a rate cannot be negative");
+        require(roundTripNs >= 0 && bitsPerSecond >= 0 && lateNs >= 0, "a time and a rate cannot be negative");
         require(Stream.of(lossPercent, reorderPercent, duplicatePercent).allMatch((each) -> each >= 0 && each <= 100),
             "a share of the packets must be 0 to 100 %");
         require(Stream.of(mtu, pathMtu).allMatch((each) -> 0 == each || each >= MIN_MTU && each <= MAX_MTU),
@@ -44,20 +46,20 @@ public record Impairment(
     /** Only delay and loss. */
     public static Impairment distant(final long roundTripNs, final double lossPercent)
     {
-        return new Impairment(roundTripNs, 0, 0, lossPercent, 0, 0, 0, 0);
+        return new Impairment(roundTripNs, 0, 0, lossPercent, 0, 0, 0, 0, 0);
     }
 
     static Impairment decode(final String line)
     {
         final String[] words = line.split(" ");
         return new Impairment(Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2]),
-            Double.parseDouble(words[3]), Double.parseDouble(words[4]), Double.parseDouble(words[5]),
-            Integer.parseInt(words[6]), Integer.parseInt(words[7]));
+            Double.parseDouble(words[3]), Double.parseDouble(words[4]), Long.parseLong(words[5]),
+            Double.parseDouble(words[6]), Integer.parseInt(words[7]), Integer.parseInt(words[8]));
     }
 
     String encode()
     {
-        return Stream.<Number>of(roundTripNs, bitsPerSecond, queueLengthBytes, lossPercent, reorderPercent,
+        return Stream.<Number>of(roundTripNs, bitsPerSecond, queueLengthBytes, lossPercent, reorderPercent, lateNs,
             duplicatePercent, mtu, pathMtu).map(Number::toString).collect(Collectors.joining(" "));
     }
 

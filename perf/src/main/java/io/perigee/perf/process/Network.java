@@ -183,7 +183,7 @@ public final class Network implements AutoCloseable
         {
             namespaces = new Namespaces(settings.get(LoadKey.RESULT_DIRECTORY), loadId);
             namespaces.impair(new Impairment(settings.get(LoadKey.ROUND_TRIP_NS), settings.get(LoadKey.LINK_RATE),
-                settings.get(LoadKey.LINK_QUEUE_BYTES), settings.get(LoadKey.LOSS_PERCENT), 0, 0, 0, 0));
+                settings.get(LoadKey.LINK_QUEUE_BYTES), settings.get(LoadKey.LOSS_PERCENT), 0, 0, 0, 0, 0));
         }
         catch (final RunException ex)
         {

@@ -1,7 +1,8 @@
 package io.perigee.perf.process;
 
+import io.perigee.transport.aeron.path.Resent;
+
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -11,9 +12,11 @@ import java.util.random.RandomGenerator;
  */
 final class PacketSchedule
 {
-    private static final long MAX_HOLD_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int ETHERNET_HEADER_LENGTH = 14;
     private static final int IP_HEADER_LENGTH = 20;
+    private static final int PROTOCOL_OFFSET = 9;
+    private static final int UDP = 17;
+    private static final int UDP_PAYLOAD_OFFSET = IP_HEADER_LENGTH + 8;
     private static final int FRAGMENT_OFFSET = 6;
     /** The flag "more fragments", and the offset of the fragment. */
     private static final int FRAGMENT_MASK = 0x3FFF;
@@ -30,6 +33,7 @@ final class PacketSchedule
     private long tooLong;
     private long reordered;
     private long duplicated;
+    private long resent;
     private int longestBytes;
 
     PacketSchedule(final RandomGenerator random)
@@ -58,6 +62,7 @@ final class PacketSchedule
         }
 
         offered++;
+        resent += UDP == packet.get(PROTOCOL_OFFSET) && Resent.isMarked(packet, UDP_PAYLOAD_OFFSET) ? 1 : 0;
         final int host = packet.get(HOST_OFFSET) & 0xFF;
         if (isTooLong(packet))
         {
@@ -82,13 +87,14 @@ final class PacketSchedule
     synchronized PacketCounts takeCounts()
     {
         final PacketCounts counts =
-            new PacketCounts(offered, overflowed, lost, tooLong, reordered, duplicated, longestBytes);
+            new PacketCounts(offered, overflowed, lost, tooLong, reordered, duplicated, resent, longestBytes);
         offered = 0;
         overflowed = 0;
         lost = 0;
         tooLong = 0;
         reordered = 0;
         duplicated = 0;
+        resent = 0;
         longestBytes = 0;
         return counts;
     }
@@ -115,7 +121,7 @@ final class PacketSchedule
     {
         final boolean isHeld = happens(impairment.reorderPercent());
         reordered += isHeld ? 1 : 0;
-        arrivals.accept(isHeld ? dueNs + random.nextLong(MAX_HOLD_NS) : dueNs);
+        arrivals.accept(isHeld ? dueNs + impairment.lateNs() : dueNs);
         if (happens(impairment.duplicatePercent()))
         {
             duplicated++;

@@ -78,13 +78,13 @@ class NamespacesSystemTest
         namespaces.impair(Impairment.NONE);
         assertTrue(passes(1_408));
 
-        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 1_300));
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 0, 1_300));
         assertEquals(List.of(true, false), List.of(passes(1_272), passes(1_273)));
 
-        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 1_420, 0));
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 1_420, 0));
         assertEquals(List.of(true, false), List.of(passes(1_392), passes(1_408)));
 
-        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 9_000, 0));
+        namespaces.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 9_000, 0));
         assertTrue(passes(8_972));
     }
 

@@ -16,7 +16,7 @@ class PacketScheduleTest
     private static final long MS = 1_000_000;
     /** With Ethernet's header it takes 1 ms of {@link #SLOW}. */
     private static final int LENGTH = 986;
-    private static final Impairment SLOW = new Impairment(20 * MS, 8_000_000, 3_000, 0, 0, 0, 0, 0);
+    private static final Impairment SLOW = new Impairment(20 * MS, 8_000_000, 3_000, 0, 0, 0, 0, 0, 0);
 
     private final PacketSchedule schedule = new PacketSchedule(new SplittableRandom(1));
     private final List<Long> arrivalsNs = new ArrayList<>();
@@ -30,8 +30,8 @@ class PacketScheduleTest
         offer(packet(1, LENGTH), 100 * MS);
 
         assertEquals(List.of(11 * MS, 12 * MS, 13 * MS, 14 * MS, 111 * MS), arrivalsNs);
-        assertEquals(new PacketCounts(7, 2, 0, 0, 0, 0, LENGTH), schedule.takeCounts());
-        assertEquals(new PacketCounts(0, 0, 0, 0, 0, 0, 0), schedule.takeCounts());
+        assertEquals(new PacketCounts(7, 2, 0, 0, 0, 0, 0, LENGTH), schedule.takeCounts());
+        assertEquals(new PacketCounts(0, 0, 0, 0, 0, 0, 0, 0), schedule.takeCounts());
     }
 
     @Test
@@ -50,17 +50,17 @@ class PacketScheduleTest
         final ByteBuffer last = packet(1, 36).putShort(6, (short)175);
         final ByteBuffer unfragmentable = packet(1, 1_400).putShort(6, (short)0x4000);
         List.of(first, last, unfragmentable).forEach((packet) -> offer(packet, 0));
-        assertEquals(new PacketCounts(3, 0, 0, 0, 0, 0, 1_420), schedule.takeCounts());
+        assertEquals(new PacketCounts(3, 0, 0, 0, 0, 0, 0, 1_420), schedule.takeCounts());
 
-        schedule.impair(new Impairment(0, 0, 0, 0, 0, 0, 1_420, 0));
+        schedule.impair(new Impairment(0, 0, 0, 0, 0, 0, 0, 1_420, 0));
         List.of(first, last, unfragmentable).forEach((packet) -> offer(packet, 0));
-        assertEquals(new PacketCounts(3, 0, 0, 2, 0, 0, 1_400), schedule.takeCounts());
+        assertEquals(new PacketCounts(3, 0, 0, 2, 0, 0, 0, 1_400), schedule.takeCounts());
     }
 
     @Test
     void shouldLoseReorderAndDoubleTheirShares()
     {
-        schedule.impair(new Impairment(0, 0, 0, 10, 20, 30, 0, 0));
+        schedule.impair(new Impairment(0, 0, 0, 10, 20, 3 * MS, 30, 0, 0));
         IntStream.range(0, 10_000).forEach((i) -> offer(packet(1, LENGTH), 0));
 
         final PacketCounts counts = schedule.takeCounts();
@@ -68,14 +68,14 @@ class PacketScheduleTest
         assertEquals(1_800, counts.reordered(), 150);
         assertEquals(2_700, counts.duplicated(), 150);
         assertEquals(counts.offered() - counts.lost() + counts.duplicated(), arrivalsNs.size());
-        assertEquals(counts.reordered(), arrivalsNs.stream().filter((timeNs) -> timeNs > 0).count());
+        assertEquals(counts.reordered(), arrivalsNs.stream().filter((timeNs) -> 3 * MS == timeNs).count());
     }
 
     @Test
     void shouldPassEachFigureToTheDelayLineAndBack()
     {
-        final Impairment impairment = new Impairment(1, 2, 30_000, 0.4, 5, 6, 700, 800);
-        final PacketCounts counts = new PacketCounts(1, 2, 3, 4, 5, 6, 7);
+        final Impairment impairment = new Impairment(1, 2, 30_000, 0.4, 5, 9, 6, 700, 800);
+        final PacketCounts counts = new PacketCounts(1, 2, 3, 4, 5, 6, 8, 7);
 
         assertEquals(impairment, Impairment.decode(impairment.encode()));
         assertEquals(counts, PacketCounts.decode(counts.encode()));
@@ -84,9 +84,9 @@ class PacketScheduleTest
     @Test
     void shouldRefuseImpossibleLinks()
     {
-        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 1_000, 100, 0, 0, 0, 0, 0));
-        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 0, 0, 0, 101, 0, 0, 0));
-        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 0, 0, 0, 0, 0, 9_001, 0));
+        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 1_000, 100, 0, 0, 0, 0, 0, 0));
+        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 0, 0, 0, 101, 0, 0, 0, 0));
+        assertThrows(IllegalArgumentException.class, () -> new Impairment(0, 0, 0, 0, 0, 0, 0, 9_001, 0));
     }
 
     private void offer(final ByteBuffer packet, final long nowNs)

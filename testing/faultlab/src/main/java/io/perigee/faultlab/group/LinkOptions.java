@@ -29,8 +29,12 @@ final class LinkOptions
     private double lossPercent;
 
     @Option(names = "--link-reorder", paramLabel = "P", converter = Converters.Percent.class,
-        description = "percentage of packets that are held back for up to 5 ms (default: none)")
+        description = "percentage of packets that are late, so that others overtake them (default: none)")
     private double reorderPercent;
+
+    @Option(names = "--link-late", paramLabel = "TIME", defaultValue = "3ms", converter = Converters.Duration.class,
+        description = "of each packet that --link-reorder selects (default: ${DEFAULT-VALUE})")
+    private long lateNs;
 
     @Option(names = "--link-dup", paramLabel = "P", converter = Converters.Percent.class,
         description = "percentage of packets that arrive twice (default: none)")
@@ -53,7 +57,7 @@ final class LinkOptions
         try
         {
             return new Impairment(roundTripNs, bitsPerSecond, 0 == bitsPerSecond ? 0 : queueLengthBytes, lossPercent,
-                reorderPercent, duplicatePercent, mtu, pathMtu);
+                reorderPercent, 0 == reorderPercent ? 0 : lateNs, duplicatePercent, mtu, pathMtu);
         }
         catch (final IllegalArgumentException ex)
         {

@@ -30,13 +30,15 @@ import java.util.function.IntSupplier;
     name = "links",
     description = {
         "Write at full load from another host, and then read it all, over links that the options impair.",
-        "No send may fail, no message may be lost, duplicated or reordered, and the logs must end equal. Prints the " +
-            "rate of the writing and of the reading, and the share of the packets that were dropped."},
+        "No send may fail, no message may be lost, duplicated or reordered, few overtaken packets may be resent, and " +
+            "the logs must end equal. Prints the rate of the writing and of the reading, and the share of the " +
+            "packets that were dropped."},
     mixinStandardHelpOptions = true)
 public final class LinksCommand extends ExperimentCommand
 {
     private static final String TOPIC = "bulk";
     private static final int MAX_PUBLISHERS = 64;
+    private static final int MIN_JUDGED_REORDERED = 200;
     private static final long IDLE_NS = 100_000;
 
     @Option(names = "--runs", paramLabel = "N", defaultValue = "5",
@@ -234,6 +236,20 @@ public final class LinksCommand extends ExperimentCommand
             run.counts().add("packets dropped", packets.overflowed() + packets.tooLong() + packets.lost());
             run.counts().add("packets reordered", packets.reordered());
             run.counts().add("packets duplicated", packets.duplicated());
+            run.counts().add("packets resent", packets.resent());
+            requireFewResent(packets);
+        }
+
+        /** The first overtaken packets are resent, because the receiver has yet to learn how late they are. */
+        private void requireFewResent(final PacketCounts packets)
+        {
+            final long droppedCount = packets.overflowed() + packets.tooLong() + packets.lost();
+            if (0 != impairment.bitsPerSecond() && packets.reordered() >= MIN_JUDGED_REORDERED &&
+                packets.resent() > 2 * droppedCount + packets.reordered() / 4)
+            {
+                throw new AssertionError("overtaken packets count as lost: " + packets.resent() + " were resent for " +
+                    packets.reordered() + " late and " + droppedCount + " dropped ones");
+            }
         }
 
         private void print(final String phase, final double bytesPerSecond, final PacketCounts packets)

@@ -30,7 +30,7 @@ class LinksSystemTest
     @Test
     void shouldKeepMessagesOfSeveralDatagramsThatAreReorderedAndDoubled()
     {
-        pass("--duration 200ms --body-bytes 5000 --link-reorder 2 --link-dup 2 --tcp");
+        pass("--duration 200ms --body-bytes 5000 --link-rate 50m --link-reorder 25 --link-dup 2 --tcp");
 
         assertTrue(out.toString().matches("(?s).* written .* of up to 1,4\\d\\d bytes.* read .* TCP .*"),
             out::toString);
@@ -42,7 +42,8 @@ class LinksSystemTest
     @ParameterizedTest
     @ValueSource(strings = {
         "--link-rate 50m --round-trip 20ms",
-        "--link-rate 50m --slaves 1 --link-reorder 2 --link-dup 2 --body-bytes 8k",
+        "--link-rate 24m --round-trip 20ms --link-reorder 25 --after 500ms",
+        "--link-rate 50m --slaves 1 --link-reorder 5 --link-dup 2 --body-bytes 8k",
         "--link-rate 50m --nodes 3 --secure --publishers 3 --after 500ms",
         "--link-rate 50m --mtu 1420 --body-bytes 2k",
         "--link-rate 50m --mtu 1300 --after 500ms --slaves 1 --body-bytes 64k",
