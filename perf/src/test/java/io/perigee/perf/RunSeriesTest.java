@@ -82,7 +82,7 @@ class RunSeriesTest
         histogram.recordValue(latencyNs);
         final LoadResult result = new LoadResult("e2e")
             .rates(1_000, isPassing ? 1_000 : 900)
-            .counts(1, 1, 0)
+            .counts(1, 1, 1, 0)
             .latency(LatencySummary.of(histogram))
             .judge();
         series.add(result, histogram);

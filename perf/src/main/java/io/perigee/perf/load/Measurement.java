@@ -54,6 +54,7 @@ final class Measurement implements AutoCloseable
     private final AllocationSnapshot othersBefore;
     private final AllocationSnapshot loadBefore;
     private final long sentBefore;
+    private final long dueBefore;
     private final CostMeter costs;
 
     private long intervalNs;
@@ -85,6 +86,7 @@ final class Measurement implements AutoCloseable
         othersBefore = ThreadAllocation.ofThreads(target.dataPathThreads());
         loadBefore = ThreadAllocation.ofThreads(LOAD_THREADS);
         sentBefore = control.ofPublishers(Count.SENT);
+        dueBefore = control.ofPublishers(Count.WANTED);
         target.beginMeasurement();
         final String label = step.get(LoadKey.WORKLOAD).label();
         log = step.get(LoadKey.WORKLOAD).isTimed() ?
@@ -191,7 +193,8 @@ final class Measurement implements AutoCloseable
     void addLatencies(final LoadResult result)
     {
         final long lost = points.get(points.size() - 1).lag;
-        result.counts(sent(), sent() - lost, control.ofPublishers(Count.REFUSED));
+        final long due = control.ofPublishers(Count.WANTED) - dueBefore;
+        result.counts(sent(), due, due - lost, control.ofPublishers(Count.REFUSED));
         if (null != log)
         {
             result.latency(LatencySummary.of(recorder.total()));

@@ -135,8 +135,7 @@ final class Summary
         {
             return "";
         }
-        final String count =
-            String.format(Locale.ROOT, "%,d", runs.stream().mapToLong((run) -> (long)run.number("/sent")).sum());
+        final String count = total(runs, "/sent");
         final String offsets = runs.stream().allMatch((run) -> run.json().path("offsetsChecked").asBoolean(false)) ?
             " Each acknowledged offset was checked too." : "";
         if (!new RunFacts(runs.get(0)).hasSubscribers())
@@ -146,8 +145,23 @@ final class Summary
         }
         // Apache's client keeps no order.
         final boolean isOrdered = !"rocketmq".equals(runs.get(0).json().at("/settings/api").asString(""));
-        return "Every message was checked, and none was lost: all " + count + " messages after the warm-up arrived " +
-            "exactly once" + (isOrdered ? " and in order." : ".") + offsets;
+        final String arrived = " arrived exactly once" + (isOrdered ? " and in order." : ".");
+        if (runs.stream().noneMatch((run) -> new RunFacts(run).isPartlyRead()))
+        {
+            return "Every message was checked, and none was lost: all " + count + " messages after the warm-up" +
+                arrived + offsets;
+        }
+        // A result without "due" has counted the other messages as received too.
+        final String due = runs.stream().allMatch((run) -> run.json().has("due")) ?
+            total(runs, "/due") + " were due at each subscription, and " + total(runs, "/received") :
+            "a part was due at each subscription, and";
+        return "Of the " + count + " messages after the warm-up, " + due + arrived +
+            " The other messages were stored, but not read." + offsets;
+    }
+
+    private static String total(final List<LoadResult> runs, final String pointer)
+    {
+        return String.format(Locale.ROOT, "%,d", runs.stream().mapToLong((run) -> (long)run.number(pointer)).sum());
     }
 
     private String method(final int side)

@@ -86,11 +86,13 @@ public final class LoadResult
         return this;
     }
 
-    public LoadResult counts(final long sent, final long received, final long refused)
+    /** @param due the part of the sent messages that each subscription selects. */
+    public LoadResult counts(final long sent, final long due, final long received, final long refused)
     {
         json.put("sent", sent);
+        json.put("due", due);
         json.put("received", received);
-        json.put("lost", sent - received);
+        json.put("lost", due - received);
         json.put("refused", refused);
         return this;
     }
@@ -258,8 +260,8 @@ public final class LoadResult
         if (0 != lost)
         {
             // A late subscription can also lose messages that were sent before the measurement.
-            final long sent = json.path("sent").asLong();
-            return lost + (lost > sent ? "" : " of " + sent) + LOST;
+            final long due = lost + json.path("received").asLong();
+            return lost + (lost > due ? "" : " of " + due) + LOST;
         }
         if (0 != json.path("refused").asLong())
         {

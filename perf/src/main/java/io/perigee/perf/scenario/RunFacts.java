@@ -64,7 +64,13 @@ public record RunFacts(LoadResult run)
         return counted("producers", 1, "producer") + " and " +
             (hasSubscribers() ? counted("subscribers", 1, "subscription") : "no subscription") + "; " +
             counted("topics", 1, "topic") + " with " + counted("queues", 1, "queue") +
-            (count("topics", 1) > 1 ? " each." : ".");
+            (count("topics", 1) > 1 ? " each." : ".") + selection();
+    }
+
+    /** Whether some messages are due at no subscription. */
+    public boolean isPartlyRead()
+    {
+        return hasSubscribers() && settings().has("watchedKeys") && count("watchedKeys", 0) < count("keys", 0);
     }
 
     public boolean hasSubscribers()
@@ -132,6 +138,18 @@ public record RunFacts(LoadResult run)
         final JsonNode seconds = settings().path(isAuto ? "warmupLimitSeconds" : "warmupSeconds");
         return measured + (!seconds.isNumber() ? "" :
             " after " + new WarmUpTime(Math.round(1e9 * seconds.asDouble()), isAuto).text());
+    }
+
+    private String selection()
+    {
+        if (isPartlyRead())
+        {
+            return String.format(Locale.ROOT, " Each subscription watches %,d of %s; rates count the sent messages.",
+                count("watchedKeys", 0), counted("keys", 0, "key"));
+        }
+        return Stream.of(UseCase.KEYS, UseCase.TAGS, UseCase.PREFIXES).map(UseCase::label)
+            .anyMatch(text("useCase")::equals) ?
+            " The subscription's readers divide the keys, so each message is due at only one of them." : "";
     }
 
     private JsonNode settings()

@@ -172,6 +172,20 @@ class ReportTest
     }
 
     @Test
+    void shouldSayWhatWasDueAtASubscriptionThatWatchesSomeKeys()
+    {
+        final Results results = results("a", settings.with(LoadKey.KEYS, 1_000).with(LoadKey.WATCHED_KEYS, 150), 1);
+        final LoadResult run = new LoadResult(results.json().at("/runs/0")).counts(4_000, 600, 600, 0);
+
+        final String page = words(new Report(List.of(results), false).html());
+        assertHas(page, "Of the 4,000 messages after the warm-up, 600 were due at each subscription, and 600 arrived");
+        assertHas(page, "watches 150 of 1,000 keys");
+
+        run.json().put("received", 4_000).remove("due");
+        assertHas(words(new Report(List.of(results), false).html()), "a part was due at each subscription");
+    }
+
+    @Test
     void shouldPutTheMeasuredRateIntoTheHeading()
     {
         final Results results = results("a", settings, 1);
@@ -188,14 +202,14 @@ class ReportTest
     void shouldClaimOnlyWhatARunHasDone()
     {
         final Results results = results("a", settings, 1);
-        final LoadResult run = new LoadResult(results.json().at("/runs/0")).counts(9, 9, 0);
+        final LoadResult run = new LoadResult(results.json().at("/runs/0")).counts(9, 9, 9, 0);
         run.json().put("scenario", "ack").withObject("/stagesUs").putObject("durable").put("p50", 1).put("p99", 2);
         final String page = new Report(List.of(results), false).html();
         assertHas(page, "Each acknowledgement waits for an fsync");
         assertHas(page, "No subscriber read them back");
         assertFalse(page.contains("async") || page.contains("none was lost") || page.contains("--runs"), page);
 
-        run.counts(9, 6, 0).judge();
+        run.counts(9, 9, 6, 0).judge();
         final String failed = new Report(List.of(results), false).html();
         assertHas(failed, "The run failed: 3 of 9 messages did not arrive.");
         assertHas(failed, "Nothing was measured");

@@ -34,7 +34,7 @@ class LoadResultTest
     @Test
     void shouldFailWhenAMessageIsLost()
     {
-        final LoadResult result = passing().counts(1_000, 999, 0).judge();
+        final LoadResult result = passing().counts(5_000, 1_000, 999, 0).judge();
 
         assertTrue(result.isFailed());
         assertEquals("1 of 1000 messages did not arrive", result.failure());
@@ -44,7 +44,7 @@ class LoadResultTest
     @Test
     void shouldNameTheRetentionIfMessagesOfABacklogAreLost()
     {
-        final LoadResult result = passing().counts(1_000, -500, 0).judge();
+        final LoadResult result = passing().counts(1_000, 1_000, -500, 0).judge();
         result.settings(JsonNodeFactory.instance.objectNode().put("retentionBytes", 1));
 
         assertEquals("1500 messages did not arrive: the retention may have deleted them unread, so raise it",
@@ -54,7 +54,7 @@ class LoadResultTest
     @Test
     void shouldFailWhenAMessageIsRejectedDuplicatedOrChanged()
     {
-        assertTrue(passing().counts(1_000, 1_000, 1).judge().isFailed());
+        assertTrue(passing().counts(1_000, 1_000, 1_000, 1).judge().isFailed());
         assertTrue(passing().disorder(1, 0).judge().isFailed());
         assertTrue(passing().disorder(0, 1).judge().isFailed());
     }
@@ -116,6 +116,6 @@ class LoadResultTest
 
     private static LoadResult passing()
     {
-        return new LoadResult("e2e").rates(50_000, 50_000.0).counts(1_000, 1_000, 0).disorder(0, 0);
+        return new LoadResult("e2e").rates(50_000, 50_000.0).counts(1_000, 1_000, 1_000, 0).disorder(0, 0);
     }
 }
