@@ -35,6 +35,7 @@ public final class GateReport
     private final String candidate;
     private final Decision decision;
     private final String description;
+    private final List<String> unsampled;
 
     /** @param description of the load, in sentences. */
     GateReport(
@@ -44,6 +45,19 @@ public final class GateReport
         final Decision decision,
         final String description)
     {
+        this(scenario, baseline, candidate, decision, description, List.of());
+    }
+
+    /** @param unsampled the figures that were left out, because a side has only one value of them. */
+    GateReport(
+        final String scenario,
+        final String baseline,
+        final String candidate,
+        final Decision decision,
+        final String description,
+        final List<String> unsampled)
+    {
+        this.unsampled = unsampled;
         this.description = description;
         this.scenario = scenario;
         this.baseline = baseline;
@@ -234,6 +248,10 @@ public final class GateReport
                 parts.add((isNew ? "new" : "missing in some runs") + ", and not judged: " + labels(unmatched));
             }
         });
+        if (!unsampled.isEmpty())
+        {
+            parts.add("saved only once for all forks, and not judged: " + String.join(", ", unsampled));
+        }
         return String.join("; ", parts);
     }
 

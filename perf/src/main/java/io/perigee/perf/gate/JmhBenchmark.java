@@ -54,8 +54,9 @@ final class JmhBenchmark
                 .filter((entry) -> entry.getKey().matches("\\d+(\\.\\d+)?")).forEach((entry) ->
                 {
                     final BigDecimal percent = new BigDecimal(entry.getKey());
-                    sample.with(percentile("", percent, unit(primary)), histogram.isEmpty() ?
-                        entry.getValue().asDouble(Double.NaN) : valueAt(histogram, percent.doubleValue()));
+                    final double whole = isWholeRun(fork) ? entry.getValue().asDouble(Double.NaN) : Double.NaN;
+                    sample.with(percentile("", percent, unit(primary)),
+                        histogram.isEmpty() ? whole : valueAt(histogram, percent.doubleValue()));
                 });
         }
         json.path("secondaryMetrics").forEachEntry((label, figure) -> addSecondary(sample, label, figure, fork));
@@ -79,9 +80,22 @@ final class JmhBenchmark
         if ("gc.count".equals(name))
         {
             // The profiler leaves out these figures instead of reporting 0.
-            Stream.of(secondary(ALLOCATION, "B/op"), secondary("gc.time", "ms"))
+            Stream.of(Map.entry(ALLOCATION, "B/op"), Map.entry("gc.time", "ms"))
+                .filter((other) -> isWholeRun(fork) || !hasNoSamples(label.replace(name, other.getKey())))
+                .map((other) -> secondary(other.getKey(), other.getValue()))
                 .filter((metric) -> !sample.has(metric)).forEach((metric) -> sample.with(metric, 0));
         }
+    }
+
+    private boolean hasNoSamples(final String label)
+    {
+        final JsonNode figure = json.path("secondaryMetrics").path(label);
+        return figure.has("score") && figure.path("rawData").isEmpty();
+    }
+
+    private boolean isWholeRun(final int fork)
+    {
+        return ALL_FORKS == fork || forks() <= 1;
     }
 
     private Metric secondary(final String name, final String unit)
@@ -116,9 +130,9 @@ final class JmhBenchmark
     }
 
     /** Of the iterations of a fork. A figure that JMH has only for the whole run belongs to no fork. */
-    private static double mean(final JsonNode figure, final int fork)
+    private double mean(final JsonNode figure, final int fork)
     {
-        if (ALL_FORKS == fork || figure.path("rawData").isEmpty())
+        if (isWholeRun(fork))
         {
             return figure.path("score").asDouble(Double.NaN);
         }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -60,8 +61,10 @@ public final class JmhFile
     {
         final JmhFile first = new JmhFile(baseline, baseline.toString());
         final JmhFile second = new JmhFile(candidate, candidate.toString());
+        final List<String> unsampled = Stream.concat(first.unsampled(), second.unsampled()).distinct().toList();
         final List<String> kinds = Stream.of(Metric.ALLOCATED.kind(), Metric.JMH)
-            .filter((kind) -> first.has(kind) && second.has(kind) || Metric.JMH.equals(kind)).toList();
+            .filter((kind) -> first.has(kind, unsampled) && second.has(kind, unsampled) || Metric.JMH.equals(kind))
+            .toList();
         final Decision decision = new Gate(kinds, budgets, new SplittableRandom(0)).decide(new Runs()
         {
             private int fork;
@@ -69,7 +72,8 @@ public final class JmhFile
             @Override
             public Pair nextPair(final boolean isBaselineFirst)
             {
-                return Pair.inSameUnits(first.addTo(new Sample(), fork), second.addTo(new Sample(), fork++));
+                return Pair.inSameUnits(
+                    first.sample(fork).without(unsampled), second.sample(fork++).without(unsampled));
             }
 
             @Override
@@ -80,7 +84,7 @@ public final class JmhFile
         });
         return new GateReport(Metric.JMH, baseline.toString(), candidate.toString(), decision,
             "The pairs are the forks of two saved results of JMH, so a change of the machine between them counts as " +
-            "one of the code.");
+            "one of the code.", unsampled);
     }
 
     /** @param fork whose figures are added, or {@link JmhBenchmark#ALL_FORKS}. */
@@ -90,9 +94,23 @@ public final class JmhFile
         return sample;
     }
 
-    private boolean has(final String kind)
+    private Sample sample(final int fork)
     {
-        return addTo(new Sample(), JmhBenchmark.ALL_FORKS).kinds().contains(kind);
+        return addTo(new Sample(), fork);
+    }
+
+    private boolean has(final String kind, final List<String> unsampled)
+    {
+        return sample(JmhBenchmark.ALL_FORKS).without(unsampled).kinds().contains(kind);
+    }
+
+    /** The keys of the figures that the file has only for all forks together. A score is never left out. */
+    private Stream<String> unsampled()
+    {
+        final List<Sample> forks = IntStream.range(0, Math.max(1, forks())).mapToObj(this::sample).toList();
+        return sample(JmhBenchmark.ALL_FORKS).metrics(List.of(Metric.JMH)).stream()
+            .filter((metric) -> !Metric.JMH.equals(metric.kind()) && forks.stream().noneMatch((it) -> it.has(metric)))
+            .map(Metric::key);
     }
 
     private int forks()

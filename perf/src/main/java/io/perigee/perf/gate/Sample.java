@@ -87,6 +87,13 @@ public final class Sample
         return values.keySet().stream().filter((metric) -> metric.isJudged(kinds)).sorted(USUAL_ORDER).toList();
     }
 
+    /** Remove the figures with these keys. */
+    Sample without(final List<String> keys)
+    {
+        values.keySet().removeIf((metric) -> keys.contains(metric.key()));
+        return this;
+    }
+
     /** These figures, with those of JMH in the units that another run has for them. */
     Sample inUnitsOf(final Sample other)
     {

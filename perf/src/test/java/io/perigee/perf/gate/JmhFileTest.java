@@ -131,6 +131,20 @@ class JmhFileTest
         assertTrue(report.table().contains("missing in some runs, and not judged: a.B.run avgt misses"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void shouldNotJudgeAFigureWithoutSamples(final boolean isBaselineOld, final boolean isCandidateOld)
+        throws IOException
+    {
+        final GateReport report = compare(withTail(100, isBaselineOld), withTail(200, isCandidateOld));
+
+        assertEquals(0, report.exitCode(), report.table());
+        assertEquals(List.of("a.B.run sample", "a.B.run sample gc.count", "a.B.run sample gc.time"),
+            List.copyOf(report.json().path("metrics").propertyNames()));
+        assertTrue(report.table().replaceAll("\\s+", " ").matches(".*only once for all forks, and not judged: .*p99.*"),
+            report.table());
+    }
+
     @Test
     void shouldExplainAFileWithoutBenchmarks() throws IOException
     {
@@ -198,6 +212,18 @@ class JmhFileTest
             iteration.addArray().add(max.applyAsDouble(fork)).add(1);
         }
         return benchmark;
+    }
+
+    /** An old version of JMH has percentiles and allocation only for the whole run. */
+    private static ObjectNode withTail(final double value, final boolean isOld)
+    {
+        final ObjectNode benchmark = with(sample(value, (fork) -> 200), "gc.alloc.rate.norm", "B/op", value);
+        if (isOld)
+        {
+            fill(benchmark.withObject("/primaryMetric").without("rawDataHistogram"), "ns/op", 52);
+            benchmark.withObject("/secondaryMetrics/gc.alloc.rate.norm").remove("rawData");
+        }
+        return with(benchmark, "gc.count", "counts", 3);
     }
 
     private static ObjectNode with(final ObjectNode benchmark, final String name, final String unit, final double value)
