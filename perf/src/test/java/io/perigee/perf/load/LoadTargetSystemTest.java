@@ -186,7 +186,8 @@ class LoadTargetSystemTest
             final LoadResult result = LoadProcess.runLoad(workload(broker, keys), new LoadControl());
 
             assertEquals("", result.failure());
-            assertEquals(500, result.json().path("received").asLong());
+            assertEquals(keys.contains("watchedKeys") ? 70 : 500, result.json().path("due").asLong());
+            assertEquals(result.json().path("due"), result.json().path("received"));
             assertEquals(keys.contains("backlog"), result.json().path("catchUpRate").asDouble(0) > 0);
             assertTrue(result.json().has("offsetsChecked"));
             assertEquals("async", result.json().path("brokerFlush").asString());
