@@ -47,7 +47,7 @@ final class RigOptions extends RunOptions
 
     /** The options that another one can leave without effect, with their keys. */
     private static final Map<String, String> NOTED_OPTIONS =
-        Map.of("--flush", "flush", "--network", "network", "--link-queue", "linkQueue");
+        Map.of("--flush", "flush", "--network", "network", "--link-queue", "linkQueue", "--secure", "secure");
 
     /** The options that a measurement does not take. */
     private static final Map<Workload, String> REFUSALS = Map.of(
@@ -116,7 +116,6 @@ final class RigOptions extends RunOptions
         return settings.with(LoadKey.WORKLOAD, workload)
             .with(LoadKey.SIZES, "")
             .with(LoadKey.MIXED, isUsed("--load"))
-            .with(LoadKey.SECURE, isSecure)
             .with(LoadKey.DETAILED, null != outDirectory() || !nameserver().isEmpty())
             .with(LoadKey.FORCE_BYTES, null == forceBytes ? recordLength : forceBytes.intValue())
             .with(LoadKey.SINGLE_JVM, isSingleJvm)

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The command {@code perf run}: the latency of Perigee at a rate.
@@ -33,8 +34,15 @@ import java.util.Map;
 final class RunCommand extends RigCommand
 {
     private static final Map<String, Workload> WORKLOADS = Map.of("e2e", Workload.E2E, "ack", Workload.ACK);
-    private static final List<String> OPTIONS_WITHOUT_FILE = List.of("--load", "--force-bytes", "--single-jvm",
-        "--scaled", "--limits", "--peer", "--api", "--rocketmq-lib", "--secure", "--during", "--replay-bytes");
+    private static final String NO_KEY = "a workload has no key for it, so leave it out";
+    /** The options that a workload file does not take, and what replaces each. */
+    private static final Map<String, String> OPTIONS_WITHOUT_FILE = new TreeMap<>(Map.of(
+        "--load", "use '--set partitionsPerTopic=16,keys=unique,tags=8,messageSize=40-400,idempotent=true' for mixed",
+        "--peer", "use '--target archive', or compare with 'perf diff FILE target=perigee target=archive'",
+        "--api", "use '--target classic', '--target classic-polling' or '--target gateway'",
+        "--rocketmq-lib", "use '--target gateway' or '--target rocketmq', which fetch the jars",
+        "--force-bytes", NO_KEY, "--single-jvm", NO_KEY, "--scaled", NO_KEY, "--limits", NO_KEY, "--during", NO_KEY,
+        "--replay-bytes", NO_KEY));
     private static final String BOUNDED = "p999";
     private static final double MAX_RATIO = 1.5;
     private static final double MAX_RATIO_OF_SCRAPES = 1.2;
@@ -68,8 +76,8 @@ final class RunCommand extends RigCommand
     {
         if (!WORKLOADS.containsKey(file.toString()))
         {
-            OPTIONS_WITHOUT_FILE.forEach((name) -> options.require(!options.isGiven(name), name +
-                " is an option of 'run e2e' and 'run ack': with a workload file use --target, --set or 'perf diff'"));
+            OPTIONS_WITHOUT_FILE.forEach((name, fix) -> options.require(!options.isGiven(name),
+                name + " is an option of 'run e2e' and 'run ack', and not of a workload file: " + fix));
             return workloadOptions.isCheck() ? check() :
                 new WorkloadRun(spec, options, workloadOptions, file).runAlone();
         }

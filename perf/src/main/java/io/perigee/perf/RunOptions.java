@@ -38,7 +38,7 @@ class RunOptions
     static
     {
         Stream.of("duration", "warmup", "window", "transport", "flush", "threading", "idle", "retention", "direct",
-            "placed", "slaves", "replicas", "level", "loss", "network")
+            "placed", "slaves", "replicas", "level", "loss", "network", "secure")
             .forEach((key) -> KEY_BY_OPTION.put("--" + key, key));
     }
 

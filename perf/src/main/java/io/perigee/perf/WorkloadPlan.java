@@ -83,7 +83,8 @@ record WorkloadPlan(String title, Definition workload, List<LoadSettings> loads,
     {
         final String way = "ipc".equals(load.transportLabel()) && load.usesSockets() ?
             "shared memory (ipc), and between the servers over " : "";
-        return way + Network.text(load) + (way.isEmpty() ? " (" + load.transportLabel() + ")" : "");
+        return way + Network.text(load) + (way.isEmpty() ? " (" + load.transportLabel() + ")" : "") +
+            (load.has(LoadKey.SECURE) && load.usesSockets() ? ", with TLS" : "");
     }
 
     private static String length(final LoadSettings load)

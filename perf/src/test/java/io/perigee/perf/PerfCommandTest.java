@@ -155,6 +155,10 @@ class PerfCommandTest
         0 | run --replicas 3                             | (ipc), and between the servers over loopback
         0 | run --warmup auto --set lightWarmup=true     | note: warmup: auto is not possible with a light warm-up
         0 | run --set name=                              | w: perigee is valid
+        0 | run --secure                                 | (udp), with TLS
+        0 | diff transport=udp secure=true               | (udp), with TLS
+        2 | run --secure --target kafka                  | has secure, which the target kafka lacks
+        2 | run --single-jvm                             | a workload has no key for it
         """)
     void shouldCheckAllThatDecidesTheRun(
         final int exitCode, final String line, final String text, @TempDir final Path directory) throws IOException
@@ -166,6 +170,22 @@ class PerfCommandTest
         assertEquals(exitCode, commandLine.execute(arguments), err.toString());
 
         assertTrue((out + "" + err).contains(text), out + "" + err);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--load=mixed", "--peer=archive", "--api=classic", "--rocketmq-lib=lib"})
+    void shouldAcceptWhatTheHintOfARefusedOptionNames(final String option)
+    {
+        assertEquals(2, commandLine.execute("run", "orders", "--check", option));
+
+        final String[] quoted = err.toString().replaceAll("\\s+", " ").split("workload file:|See '")[1].split("'");
+        assertTrue(quoted.length > 1, err.toString());
+        for (int i = 1; i < quoted.length; i += 2)
+        {
+            final String line = quoted[i].replaceFirst("^--", "run FILE --").replaceFirst("^perf ", "") + " --check";
+            assertEquals(0, PerfCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
+                .execute(line.replace("FILE", "orders").split(" ")), line + ": " + err);
+        }
     }
 
     @Test

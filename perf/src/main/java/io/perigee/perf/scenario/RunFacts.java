@@ -107,10 +107,11 @@ public record RunFacts(LoadResult run)
             Quantity.plain(settings().path("lossPercent").asDouble(0)) + " % of the packets lost";
         final String protocol = text("transport").matches("udp|tcp") ? text("transport").toUpperCase(Locale.ROOT) : "";
         final String network = run.json().at("/network/text").asString("");
+        final boolean hasCopies = count("replicas", 0) + count("slaves", 0) > 0;
+        final boolean hasTls = settings().has("secure") && (hasCopies || !"ipc".equals(text("transport")));
         final String way;
         if ("ipc".equals(text("transport")))
         {
-            final boolean hasCopies = count("replicas", 0) + count("slaves", 0) > 0;
             way = "Shared memory on one machine" + (hasCopies && !network.isEmpty() ?
                 ", and between the servers UDP over " + network : "");
         }
@@ -122,7 +123,7 @@ public record RunFacts(LoadResult run)
         {
             way = protocol + " on one machine" + (network.isEmpty() ? link : ": " + network);
         }
-        return !settings().has("transport") ? "" : way + (settings().has("secure") ? ", with TLS." : ".");
+        return !settings().has("transport") ? "" : way + (hasTls ? ", with TLS." : ".");
     }
 
     /** The length of a run. */

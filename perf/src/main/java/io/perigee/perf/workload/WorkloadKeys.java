@@ -198,6 +198,13 @@ public final class WorkloadKeys
     private static void addSetUp()
     {
         add("flush", (settings, text) -> settings.with(LoadKey.FLUSH, word(text, "sync", "async")));
+        add("secure", (settings, text) ->
+        {
+            if (isTrue(text))
+            {
+                settings.with(LoadKey.SECURE, true).with(LoadKey.CARRIER, Carrier.UDP);
+            }
+        });
         add("transport", (settings, text) -> settings.with(LoadKey.ANY_CARRIER, false)
             .with(LoadKey.CARRIER, Carrier.valueOf(word(text, "ipc", "udp").toUpperCase(Locale.ROOT))));
         add("threading", (settings, text) -> settings.with(LoadKey.THREADING, word(text, "shared", "dedicated")));

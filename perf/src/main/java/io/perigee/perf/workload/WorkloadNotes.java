@@ -1,5 +1,6 @@
 package io.perigee.perf.workload;
 
+import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.turn.TurnRules;
@@ -115,6 +116,7 @@ public final class WorkloadNotes
         ignored(load.isImpaired() && !load.has(LoadKey.ETHERNET),
             "because links with a roundTrip, a loss or a linkRate are Ethernet", "network");
         ignored(load.has(LoadKey.ETHERNET) && !load.usesSockets(), "in shared memory", "network");
+        ignored(Carrier.IPC == load.get(LoadKey.CARRIER), "on clients in shared memory", "secure");
     }
 
     private void addTarget()

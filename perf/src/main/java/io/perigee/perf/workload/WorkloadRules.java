@@ -60,6 +60,7 @@ final class WorkloadRules
         rules.checkTarget();
         rules.checkServers();
         rules.checkNetwork();
+        rules.checkSecure();
         rules.checkHosts();
         return load;
     }
@@ -159,6 +160,18 @@ final class WorkloadRules
         require(load.get(LoadKey.ROUND_TRIP_NS) <= MAX_ROUND_TRIP_NS, "needs a roundTrip of at most 500ms");
         require(!load.isImpaired() || Carrier.UDP == load.get(LoadKey.CARRIER) || load.isTcp() ||
             load.has(LoadKey.MIRRORED), "needs transport udp for its roundTrip, loss or linkRate");
+    }
+
+    private void checkSecure()
+    {
+        if (load.has(LoadKey.SECURE))
+        {
+            onlyFor(true, "secure", Target.PERIGEE, Target.CLASSIC, Target.CLASSIC_POLLING);
+            require(load.get(LoadKey.NAMESERVER).isEmpty(), "has secure, which only the rig's own servers take: for " +
+                "a running broker use --set perigee.client.credentials=FILE instead");
+            require(UseCase.PUB_SUB == load.get(LoadKey.USE_CASE) && 0 == load.get(LoadKey.SLAVES) &&
+                !load.has(LoadKey.MIRRORED), "cannot have secure beside a useCase, slaves or mirrored: remove one");
+        }
     }
 
     private void checkHosts()
