@@ -1,4 +1,5 @@
-# The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME --target kafka" runs one side.
+# The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME" runs Perigee's side. For a peer's side,
+# add the keys of its entry under "against" with --set. The keys peer.* are settings in the peer's own names.
 # Each load meets Aeron Archive over shared memory, and the other peers with Ethernet's MTU.
 # Kafka is faster with a wider window than Perigee grants. NATS empties a wide one slowly.
 # Kafka syncs each partition by itself, so many topics need a long linger. RocketMQ batches only with one.
@@ -70,7 +71,8 @@ network: ethernet
 partitionsPerTopic: 16
 keys: 10k
 against:
-  - {target: kafka, warmup: auto/2m, window: 65536}
+  # Kafka handles one request of a connection at a time, so more in flight only shorten the batches between its syncs.
+  - {target: kafka, warmup: auto/2m, window: 65536, peer.producer.max.in.flight.requests.per.connection: 2}
   - {target: rocketmq, warmup: auto/2m, linger: 10ms}
   - {target: nats, warmup: auto/2m, window: 2048}
 ---

@@ -8,6 +8,7 @@ import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.workload.WorkloadKeys;
 import io.perigee.process.ChildProcess;
 import io.perigee.process.RunException;
@@ -147,11 +148,17 @@ final class PeerRig
         return "sync".equals(settings.get(LoadKey.FLUSH));
     }
 
+    /** In both servers' files the last line of a name wins. */
+    private String ownSettings()
+    {
+        return String.join("\n", PeerPart.SERVER.lines(settings)) + "\n";
+    }
+
     private List<String> natsCommand()
     {
         final Path file = settings.get(LoadKey.RESULT_DIRECTORY).resolve("nats.conf");
         TextFiles.replace(file, NATS_SETTINGS.formatted((isSync() ? "sync_interval: always\n" : "") +
-            (natsVersion().matches("2\\.(\\d|10)\\..*") ? "" : NATS_QUEUE)));
+            (natsVersion().matches("2\\.(\\d|10)\\..*") ? "" : NATS_QUEUE)) + ownSettings());
         return with(network.prefix(Network.SERVER), Shell.path(NATS_SERVER), "--config", file.toString(),
             "--addr", host, "--port", Integer.toString(port),
             "--jetstream", "--store_dir", settings.get(LoadKey.DATA_DIRECTORY).toString());
@@ -163,7 +170,8 @@ final class PeerRig
         final Path file = settings.get(LoadKey.RESULT_DIRECTORY).resolve("kafka.properties");
         TextFiles.replace(file,
             KAFKA_SETTINGS.formatted(settings.get(LoadKey.NAMESERVER), host + ":" + (port + 1),
-            settings.get(LoadKey.DATA_DIRECTORY)) + (isSync() ? "log.flush.interval.messages=1\n" : ""));
+            settings.get(LoadKey.DATA_DIRECTORY)) + (isSync() ? "log.flush.interval.messages=1\n" : "") +
+            ownSettings());
         final JvmFlags kafka = network.at(Network.SERVER, jvmFlags).after(jars);
         Shell.run(kafka.command(false, List.of("-XX:TieredStopAtLevel=1"), "kafka.tools.StorageTool",
             List.of("format", "--cluster-id", KAFKA_CLUSTER_ID, "--config", file.toString())));

@@ -8,6 +8,7 @@ import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.workload.WorkloadKeys;
 import io.perigee.process.ChildProcess;
 import io.perigee.process.RocketMqServers;
@@ -18,6 +19,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import static io.perigee.perf.process.Topology.HOST;
 
@@ -111,7 +113,8 @@ final class RocketMqRig
             // By default 10,000 sends can wait, which is less than a window.
             "sendThreadPoolQueueCapacity=" + MAX_WAITING, "putThreadPoolQueueCapacity=" + MAX_WAITING);
         return new RocketMqServers(Path.of(settings.get(LoadKey.ROCKETMQ_LIB)), settings.get(LoadKey.DATA_DIRECTORY),
-            port, brokerSettings, this::apacheServer).at(network.host(Network.SERVER)).start();
+            port, Stream.concat(brokerSettings.stream(), PeerPart.SERVER.lines(settings).stream()).toList(),
+            this::apacheServer).at(network.host(Network.SERVER)).start();
     }
 
     private List<String> apacheServer(

@@ -26,12 +26,13 @@ class PeersSystemTest
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         target=perigee,transport=udp
-        target=archive,transport=udp
-        target=cluster,replicas=1,subscriptionsPerTopic=0,messageSize=1m,messages=20
-        target=kafka
+        target=classic,secure=true
+        target=archive,transport=udp,peer.archive.fileIoMaxLength=2097152,peer.driver.statusMessageTimeoutNs=50000000
+        target=cluster,replicas=1,subscriptionsPerTopic=0,messageSize=1m,messages=20,peer.consensus.logFragmentLimit=64
+        target=kafka,window=100k,peer.server.num.io.threads=2,peer.producer.linger.ms=2,peer.consumer.fetch.min.bytes=2
         target=rocketmq
-        target=rocketmq,linger=10ms
-        target=nats
+        target=rocketmq,linger=10ms,peer.producer.batchMaxBytes=65536,peer.consumer.pullBatchSize=512
+        target=nats,peer.server.max_pending=2GB,peer.consumer.bufferSize=131072
         """)
     void shouldCarryAFullWindowOnEthernet(final String keys)
     {

@@ -1,5 +1,6 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadDescription;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -149,6 +150,7 @@ public final class Rows
             parts.add(reference.title() + " lingers for " +
                 ComparisonTable.exactTime(reference.settings().get(LoadKey.LINGER_NS) / 1e3));
         }
+        parts.add(null == reference ? "" : LoadDescription.peerSettings(reference.settings()));
         if (null != reference && KEYLESS.contains(reference.settings().get(LoadKey.PEER)) && workload.has("keys"))
         {
             parts.add(reference.title() + " has one stream without keys");

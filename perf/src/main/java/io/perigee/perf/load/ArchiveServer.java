@@ -10,6 +10,7 @@ import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.platform.thread.CoreLayout;
 import io.perigee.platform.thread.ThreadPlacement;
 import org.agrona.CloseHelper;
@@ -54,7 +55,7 @@ final class ArchiveServer implements AutoCloseable
             .receiverIdleStrategy(IdleStrategies.of(settings)));
         try
         {
-            archive = Archive.launch(changes.apply(new Archive.Context()
+            archive = Archive.launch(PeerPart.ARCHIVE.applyTo(changes.apply(new Archive.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .mediaDriverAgentInvoker(ThreadingMode.INVOKER == driverThreading ? driver.sharedAgentInvoker() : null)
                 .maxConcurrentReplays(settings.get(LoadKey.SUBSCRIBERS) + settings.get(LoadKey.WARMUP_REPLAYS))
@@ -68,7 +69,7 @@ final class ArchiveServer implements AutoCloseable
                 .localControlChannel(CONTROL_CHANNEL)
                 .archiveClientContext(new AeronArchive.Context().controlResponseChannel(CONTROL_CHANNEL))
                 .replicationChannel(CONTROL_CHANNEL)
-                .errorHandler(ArchiveServer::onError)));
+                .errorHandler(ArchiveServer::onError)), settings));
             runner = isDedicated ? null : start(settings, layout);
         }
         catch (final RuntimeException exception)

@@ -15,6 +15,7 @@ import io.aeron.logbuffer.Header;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -60,7 +61,7 @@ final class ClusterMember implements AutoCloseable
             new MemberThreads(isSettled, () -> IdleStrategies.of(settings), archive::alsoRun);
         try
         {
-            consensus = ConsensusModule.launch(consensusContext
+            consensus = ConsensusModule.launch(PeerPart.CONSENSUS.applyTo(consensusContext
                 .threadFactory(threads)
                 .ingressFragmentLimit(FRAGMENT_LIMIT)
                 .logFragmentLimit(FRAGMENT_LIMIT)
@@ -74,7 +75,7 @@ final class ClusterMember implements AutoCloseable
                 .archiveContext(localArchive(settings))
                 .fileSyncLevel("sync".equals(settings.get(LoadKey.FLUSH)) ? 1 : 0)
                 .idleStrategySupplier(() -> IdleStrategies.of(settings))
-                .errorHandler(ClusterMember::onError));
+                .errorHandler(ClusterMember::onError), settings));
             container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .threadFactory(threads)
                 .logFragmentLimit(FRAGMENT_LIMIT)

@@ -2,21 +2,28 @@ package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.process.RunException;
 import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +53,12 @@ class KafkaTarget extends LoadTarget
         super(settings);
         topics = IntStream.range(0, traffic.topics()).mapToObj((i) -> "perf-" + i).toArray(String[]::new);
         awaitServer();
+        checkNames(PeerPart.PRODUCER, ProducerConfig.configNames());
+        checkNames(PeerPart.CONSUMER, ConsumerConfig.configNames());
+        if (!PeerPart.SERVER.of(settings).isEmpty())
+        {
+            checkNames(PeerPart.SERVER, namesOfServer());
+        }
         createTopics(topics);
     }
 
@@ -137,7 +150,7 @@ class KafkaTarget extends LoadTarget
 
     final void createTopics(final String... names)
     {
-        try (AdminClient admin = AdminClient.create(config(Map.of())))
+        try (AdminClient admin = newAdmin())
         {
             admin.createTopics(Stream.of(names).map((name) -> new NewTopic(name, traffic.queues(), (short)1)).toList())
                 .all().get();
@@ -150,15 +163,16 @@ class KafkaTarget extends LoadTarget
 
     final KafkaProducer<byte[], byte[]> newProducer(final Map<String, Object> own)
     {
-        return new KafkaProducer<>(config(own), new ByteArraySerializer(), new ByteArraySerializer());
+        return new KafkaProducer<>(
+            config(own, PeerPart.PRODUCER.of(settings)), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     /** Returns when the consumer has found the start of its partitions. */
     final KafkaConsumer<byte[], byte[]> newConsumer(
         final Stream<TopicPartition> partitions, final Map<String, Object> own)
     {
-        final KafkaConsumer<byte[], byte[]> consumer =
-            new KafkaConsumer<>(config(own), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        final KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+            config(own, PeerPart.CONSUMER.of(settings)), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.assign(partitions.toList());
         consumer.seekToBeginning(consumer.assignment());
         consumer.assignment().forEach(consumer::position);
@@ -191,12 +205,42 @@ class KafkaTarget extends LoadTarget
             traffic.hasKeys() ? Traffic.keyBytes(traffic.key(Traffic.sequence(record.value()))) : null, record.key());
     }
 
-    private Map<String, Object> config(final Map<String, Object> own)
+    /** Kafka would ignore a name that it does not know. */
+    private void checkNames(final PeerPart part, final Collection<String> known)
+    {
+        part.of(settings).keySet().stream().filter((name) -> !known.contains(name)).findFirst().ifPresent((name) ->
+        {
+            throw part.unknown(name, "a setting from the manual of Kafka");
+        });
+    }
+
+    private List<String> namesOfServer()
+    {
+        final ConfigResource server = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        try (AdminClient admin = newAdmin())
+        {
+            return admin.describeConfigs(List.of(server)).all().get().get(server).entries().stream()
+                .filter((entry) -> ConfigEntry.ConfigType.UNKNOWN != entry.type()).map(ConfigEntry::name).toList();
+        }
+        catch (final ExecutionException | InterruptedException ex)
+        {
+            throw new RunException("Kafka did not list its settings: " + ex.getMessage(), ex);
+        }
+    }
+
+    private AdminClient newAdmin()
+    {
+        return AdminClient.create(config(Map.of(), Map.of()));
+    }
+
+    /** @param chosen by the workload. */
+    private Map<String, Object> config(final Map<String, Object> own, final Map<String, String> chosen)
     {
         final Map<String, Object> config = new HashMap<>(own);
         // By default the sockets have fixed buffers of 128 KiB or less; with -1 the kernel lets them grow.
         config.putAll(Map.of("bootstrap.servers", settings.get(LoadKey.NAMESERVER),
             "retry.backoff.ms", 1, "enable.metrics.push", false, "send.buffer.bytes", -1, "receive.buffer.bytes", -1));
+        config.putAll(chosen);
         return config;
     }
 }

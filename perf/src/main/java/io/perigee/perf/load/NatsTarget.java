@@ -13,6 +13,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.process.RunException;
 import org.agrona.CloseHelper;
@@ -49,7 +50,7 @@ final class NatsTarget extends LoadTarget
         subjects = isMarket ? Market.keys(0, Market.KEYS) :
             IntStream.range(0, streams).mapToObj(NatsTarget::name).toArray(String[]::new);
         awaitServer();
-        receiver = connect();
+        receiver = connect(PeerPart.CONSUMER);
         try
         {
             for (int i = 0; i < streams; i++)
@@ -68,7 +69,7 @@ final class NatsTarget extends LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final Connection sender = connect();
+        final Connection sender = connect(PeerPart.PRODUCER);
         final String prefix = ACKS + producerCount.incrementAndGet() + ".";
         final ThreadedPublisher publisher = new ThreadedPublisher(ackListener)
         {
@@ -138,12 +139,12 @@ final class NatsTarget extends LoadTarget
         CloseHelper.quietClose(receiver);
     }
 
-    private Connection connect()
+    private Connection connect(final PeerPart part)
     {
         try
         {
-            return Nats.connect(Options.builder().server("nats://" + settings.get(LoadKey.NAMESERVER))
-                .maxMessagesInOutgoingQueue(0).build());
+            return Nats.connect(part.applyTo(Options.builder().maxMessagesInOutgoingQueue(0), settings)
+                .server("nats://" + settings.get(LoadKey.NAMESERVER)).build());
         }
         catch (final IOException | InterruptedException ex)
         {

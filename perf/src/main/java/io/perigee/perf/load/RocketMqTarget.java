@@ -3,6 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.process.Deadline;
 import io.perigee.process.RunException;
 import io.perigee.protocol.ClusterName;
@@ -131,7 +132,7 @@ final class RocketMqTarget extends LoadTarget
                 return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
             });
             consumer.subscribe(topics[topic], "*");
-            consumer.start();
+            PeerPart.CONSUMER.applyTo(consumer, settings).start();
             return consumer::shutdown;
         });
     }
@@ -166,7 +167,7 @@ final class RocketMqTarget extends LoadTarget
         }
         try
         {
-            producer.start();
+            PeerPart.PRODUCER.applyTo(producer, settings).start();
         }
         catch (final MQClientException ex)
         {

@@ -45,6 +45,7 @@ final class Facts
         entry("during", "Other work of the broker"), entry("idle", "Idle strategy"),
         entry("threading", "Threading mode"), entry("brokerGc", "Garbage collector of the broker"),
         entry("nameserver", "NameServer"), entry("flags", "Further JVM options"),
+        entry("peerSettings", "Settings of the peer"),
         entry("jdk", "Java"), entry("jvmFlags", "JVM options"), entry("cpu", "Processor"),
         entry("clock", "Clock source"), entry("governor", "Frequency governor"), entry("time", "Date"),
         entry("loadAverage", "Load average of 1, 5 and 15 minutes"), entry("version", "Version of Perigee"),

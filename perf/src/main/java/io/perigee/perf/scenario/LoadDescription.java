@@ -38,6 +38,12 @@ public final class LoadDescription
         return setting.replaceAll("(?im)^([^=\\n]*(token|password|secret)[^=\\n]*=).*", "$1(hidden)");
     }
 
+    /** The peer's own settings in one line; empty without any. */
+    public static String peerSettings(final LoadSettings settings)
+    {
+        return withoutSecrets(settings.get(LoadKey.PEER_SETTINGS)).replace('\n', ' ');
+    }
+
     static ObjectNode toJson(final LoadSettings settings)
     {
         final ObjectNode node = JsonNodeFactory.instance.objectNode();
@@ -179,6 +185,10 @@ public final class LoadDescription
         if (!settings.get(LoadKey.PAYLOAD_FILE).isEmpty())
         {
             node.put("payloadFile", Path.of(settings.get(LoadKey.PAYLOAD_FILE)).getFileName().toString());
+        }
+        if (!peerSettings(settings).isEmpty())
+        {
+            node.put("peerSettings", peerSettings(settings));
         }
         if (!settings.get(LoadKey.JVM_FLAGS).isEmpty())
         {

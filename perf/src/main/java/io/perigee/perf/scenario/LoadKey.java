@@ -129,6 +129,8 @@ public final class LoadKey<T>
     public static final LoadKey<Long> LINGER_NS = number("LINGER");
     /** Directory with the jars of Kafka or of the client of NATS. */
     public static final LoadKey<String> PEER_LIB = text("peer-lib");
+    /** Settings of the {@linkplain PeerPart parts of the peer}, one {@code key=value} in each line. */
+    public static final LoadKey<String> PEER_SETTINGS = text("PEER_SETTINGS");
     /** The Archive's subscribers read the stream that it records, instead of replays. */
     public static final LoadKey<Boolean> LIVE = flag("LIVE");
 

@@ -6,6 +6,7 @@ import io.perigee.perf.scenario.LoadDescription;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.server.ConfigFile;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static io.perigee.perf.workload.WorkloadKeys.require;
@@ -208,9 +210,9 @@ public final class Definition
         return has(key) && !values.get(key).equals(written.get(key));
     }
 
-    List<String> perigeeSettings()
+    List<String> keysStarting(final String prefix)
     {
-        return values.keySet().stream().filter((key) -> key.startsWith(WorkloadKeys.SETTING_PREFIX)).toList();
+        return values.keySet().stream().filter((key) -> key.startsWith(prefix)).toList();
     }
 
     /** The defaults that depend on other keys. */
@@ -241,6 +243,16 @@ public final class Definition
             settings.with(LoadKey.PAYLOADS,
                 Math.min(DEFAULT_PAYLOADS, WorkloadRules.MAX_PAYLOAD_BYTES / 4 / Sizes.of(settings).max()));
         }
+        addFlags(settings);
+        if (!Target.of(target()).parts().isEmpty())
+        {
+            settings.with(LoadKey.PEER_SETTINGS, keysStarting(PeerPart.PREFIX).stream().sorted()
+                .map((key) -> key + "=" + text(key, "").replaceAll("\\R", " ")).collect(Collectors.joining("\n")));
+        }
+    }
+
+    private void addFlags(final LoadSettings settings)
+    {
         final List<String> flags = new ArrayList<>();
         final int queues = settings.get(LoadKey.QUEUES);
         for (final Setting<Integer> limit : List.of(BrokerContext.MAX_QUEUES_PER_TOPIC, BrokerContext.MAX_PULLS))
@@ -250,7 +262,7 @@ public final class Definition
                 flags.add("-D" + limit + "=" + queues);
             }
         }
-        perigeeSettings().forEach((key) -> flags.add(flag(key)));
+        keysStarting(WorkloadKeys.SETTING_PREFIX).forEach((key) -> flags.add(flag(key)));
         settings.with(LoadKey.JVM_FLAGS, String.join("\n", flags));
     }
 

@@ -5,7 +5,9 @@ import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.PeerPart;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -45,6 +47,25 @@ enum Target
     String label()
     {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The parts that take a peer's own settings. */
+    List<PeerPart> parts()
+    {
+        return switch (this)
+        {
+            case KAFKA, ROCKETMQ, NATS -> List.of(PeerPart.SERVER, PeerPart.PRODUCER, PeerPart.CONSUMER);
+            case GATEWAY -> List.of(PeerPart.PRODUCER, PeerPart.CONSUMER);
+            case ARCHIVE -> List.of(PeerPart.DRIVER, PeerPart.ARCHIVE);
+            case CLUSTER -> List.of(PeerPart.DRIVER, PeerPart.ARCHIVE, PeerPart.CONSENSUS);
+            default -> List.of();
+        };
+    }
+
+    /** Whether the server is not Perigee. */
+    boolean isPeer()
+    {
+        return GATEWAY != this && !parts().isEmpty();
     }
 
     void applyTo(final LoadSettings settings)

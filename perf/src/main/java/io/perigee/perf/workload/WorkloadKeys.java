@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 public final class WorkloadKeys
 {
     public static final int MAX_SIZE_BYTES = 4 << 20;
-    public static final int MAX_WINDOW = 1 << 16;
+    /** That of a peer. {@link WorkloadRules} has the limit of Perigee. */
+    public static final int MAX_WINDOW = 1 << 20;
 
     /** A key with this start is a setting of Perigee's broker or client. */
     static final String SETTING_PREFIX = "perigee.";
@@ -75,7 +76,7 @@ public final class WorkloadKeys
     /** The key in its own spelling. */
     static String find(final String key, final String place)
     {
-        if (key.matches("perigee(\\.\\w+)+"))
+        if (key.matches("(perigee|peer)(\\.\\w+)+"))
         {
             return key;
         }

@@ -3,6 +3,7 @@ package io.perigee.perf.workload;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.turn.TurnRules;
 
 import java.util.ArrayList;
@@ -128,7 +129,9 @@ public final class WorkloadNotes
         ignored(isAeron || Target.NATS == target, reason, "keys", "keyDistributor");
         ignored(isAeron || Target.NATS == target || Target.KAFKA == target, reason, "tags");
         ignored(isAeron || load.isTcp() || load.has(LoadKey.CLASSIC), reason, "idempotent");
-        ignored(isAeron || FOREIGN.contains(target), reason, workload.perigeeSettings().toArray(String[]::new));
+        ignored(target.isPeer(), reason, workload.keysStarting(WorkloadKeys.SETTING_PREFIX).toArray(String[]::new));
+        final List<String> peerKeys = workload.keysStarting(PeerPart.PREFIX);
+        add(target.parts().isEmpty() && !peerKeys.isEmpty(), "%s: no effect %s.", String.join(", ", peerKeys), reason);
         ignored(FOREIGN.contains(target), reason, "threading");
         ignored(!load.isRocketMq(), reason, "clientDefaults");
         ignored(!load.isRocketMq() && Target.KAFKA != target, reason, "linger");

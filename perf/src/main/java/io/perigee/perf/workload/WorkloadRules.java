@@ -3,6 +3,7 @@ package io.perigee.perf.workload;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import io.perigee.perf.scenario.Sizes;
 import io.perigee.perf.scenario.UseCase;
 import io.perigee.protocol.AckLevel;
@@ -10,6 +11,7 @@ import io.perigee.protocol.AckLevel;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,6 +40,10 @@ final class WorkloadRules
     private static final int MAX_QUEUES = 32_768;
     /** The check keeps 8 bytes for each producer, queue and subscription. */
     private static final long MAX_STREAMS = 16_000_000;
+    private static final int MAX_OWN_WINDOW = 1 << 16;
+    /** The settings of a peer on which the rig, or the guarantee that a report names, depends. */
+    private static final Pattern OF_THE_RIG = Pattern.compile("(?i).*(listen|addr|bootstrap|voters|brokerIP|channel" +
+        "|dirs?$|directory|storePath|log\\.flush|flushDiskType|sync_interval|syncLevel|\\.acks$).*");
     private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Definition definition;
@@ -58,6 +64,7 @@ final class WorkloadRules
         rules.checkShape();
         rules.checkUseCase();
         rules.checkTarget();
+        rules.checkPeer();
         rules.checkServers();
         rules.checkNetwork();
         rules.checkSecure();
@@ -135,6 +142,20 @@ final class WorkloadRules
             AckLevel.LEADER != load.get(LoadKey.LEVEL), "needs subscriptionsPerTopic=0,replicas=3 for Aeron Cluster, " +
             "which only acknowledges; its level is durable or replicated");
         require(!load.has(LoadKey.LIVE) || 0 == load.get(LATE_SUBSCRIBERS), "cannot read a live stream late");
+    }
+
+    private void checkPeer()
+    {
+        require(target.isPeer() || load.get(LoadKey.WINDOW) <= MAX_OWN_WINDOW,
+            "has a window above %,d, which only a peer takes: lower it", MAX_OWN_WINDOW);
+        final List<String> prefixes = target.parts().stream().map(PeerPart::prefix).toList();
+        for (final String key : prefixes.isEmpty() ? List.<String>of() : definition.keysStarting(PeerPart.PREFIX))
+        {
+            require(prefixes.stream().anyMatch(key::startsWith), "has %s, which the target %s lacks: use %sNAME",
+                key, target.label(), String.join("NAME or ", prefixes));
+            require(!OF_THE_RIG.matcher(key).matches(), "has %s, but the rig chooses addresses and directories, and " +
+                "the key flush what an acknowledgement waits for: remove it", key);
+        }
     }
 
     private void checkServers()

@@ -2,6 +2,7 @@ package io.perigee.perf.workload;
 
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.PeerPart;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -114,6 +116,12 @@ class WorkloadFileTest
         linkRate: 100m\\ntarget: archive           | which the target archive lacks
         linkQueue: 100                            | it must be 4KiB to 16MiB
         subscriberHosts: 1                        | name it with --nameserver
+        window: 65537                             | has a window above 65,536, which only a peer takes
+        producerRate: max/100k\\ntarget: gateway   | has a window above 65,536, which only a peer takes
+        target: archive\\npeer.server.a: 1         | use peer.driver.NAME or peer.archive.NAME
+        target: kafka\\npeer.server.listeners: a   | the rig chooses addresses
+        target: kafka\\npeer.producer.acks: 0      | what an acknowledgement waits for
+        secure: true\\nslaves: 1                   | cannot have secure beside
         """)
     void shouldNameTheCause(final String text, final String sentence)
     {
@@ -128,6 +136,19 @@ class WorkloadFileTest
     void shouldReadTheRateOfALink(final String rate)
     {
         assertEquals(20_000_000, parse("target: kafka\nlinkRate: " + rate).loads("").get(0).get(LoadKey.LINK_RATE));
+    }
+
+    @Test
+    void shouldGiveAPeerItsOwnSettingsAndRecordThem()
+    {
+        final LoadSettings load = parse("target: kafka\nwindow: 262144\npeer.server.num.io.threads: 2")
+            .with("peer.producer.linger.ms=5,peer.producer.ssl.key.password=a=b").loads("").get(0);
+
+        assertEquals(262_144, load.get(LoadKey.WINDOW));
+        assertEquals(Map.of("linger.ms", "5", "ssl.key.password", "a=b"), PeerPart.PRODUCER.of(load));
+        assertEquals(List.of("num.io.threads=2"), PeerPart.SERVER.lines(load));
+        assertEquals("peer.producer.linger.ms=5 peer.producer.ssl.key.password=(hidden) peer.server.num.io.threads=2",
+            load.toJson().path("peerSettings").asString());
     }
 
     @Test
@@ -171,6 +192,8 @@ class WorkloadFileTest
         target: nats\\nkeys: 1                      | keys: no effect for the target nats
         linger: 5ms                                | linger: no effect for the target perigee
         network: ethernet                          | network: no effect in shared memory
+        peer.producer.linger.ms: 0                 | peer.producer.linger.ms: no effect for the target perigee
+        secure: true\\ntransport: ipc               | secure: no effect on clients in shared memory
         """)
     void shouldNoteAKeyThatDoesNotDoWhatItSays(final String text, final String sentence)
     {
