@@ -30,7 +30,6 @@ public final class LoadProcess
 {
     public static final String RESULT_FILE = "result.json";
 
-    private static final int MAX_OWN_LINKS = 65;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
     private static final ObjectMapper MAPPER = JsonMapper.builder().build();
 
@@ -48,9 +47,6 @@ public final class LoadProcess
     {
         ParentWatch.start();
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
-        // Whatever the size of /dev/shm. By name, because the load also runs on builds without that setting.
-        System.getProperties().putIfAbsent("perigee.client.links",
-            settings.consumers() + settings.get(LoadKey.PRODUCERS) > MAX_OWN_LINKS ? "shared" : "own");
         final LoadControl control = new LoadControl();
         final AtomicBoolean isOver = new AtomicBoolean(settings.get(LoadKey.USE_CASE).isMeasuredAlone());
         // After a signal the targets still delete their topics.

@@ -1,6 +1,7 @@
 package io.perigee.perf.workload;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.ClientContext;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadDescription;
 import io.perigee.perf.scenario.LoadKey;
@@ -44,6 +45,8 @@ public final class Definition
     /** With its defaults, Apache's client gives up a send that has waited for 3 s. */
     private static final int DEFAULT_CLIENT_WINDOW = 1_024;
     private static final int DEFAULT_PAYLOADS = 1_000;
+    /** Each link takes about 10 MiB of shared memory. */
+    private static final int MAX_OWN_LINKS = 65;
 
     private final Path file;
     private final Map<String, Value> values;
@@ -261,6 +264,14 @@ public final class Definition
             {
                 flags.add("-D" + limit + "=" + queues);
             }
+        }
+        // Over UDP the subscribers of a client share their links by default.
+        final long links =
+            settings.get(LoadKey.PRODUCERS) + (Carrier.UDP == settings.get(LoadKey.CARRIER) ? 0 : settings.consumers());
+        if (links > MAX_OWN_LINKS && Target.of(target()).parts().isEmpty() && !settings.has(LoadKey.CLASSIC) &&
+            !has(ClientContext.LINKS.name()) && !ClientContext.LINKS.isConfigured())
+        {
+            flags.add("-D" + ClientContext.LINKS + "=shared");
         }
         keysStarting(WorkloadKeys.SETTING_PREFIX).forEach((key) -> flags.add(flag(key)));
         settings.with(LoadKey.JVM_FLAGS, String.join("\n", flags));

@@ -151,6 +151,19 @@ class WorkloadFileTest
             load.toJson().path("peerSettings").asString());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        subscriptionsPerTopic: 50                |
+        topics: 100\\ntransport: udp              |
+        topics: 100                              | shared
+        topics: 100\\nperigee.client.links: own   | own
+        """)
+    void shouldKeepTheDefaultLinksOrRecordOthers(final String text, final String links)
+    {
+        assertEquals(null == links ? "" : "-Dperigee.client.links=" + links,
+            parse(text).loads("").get(0).toJson().path("flags").asString(""));
+    }
+
     @Test
     void shouldGiveEthernetToAllShippedRowsOverUdp()
     {
