@@ -111,6 +111,32 @@ class GateCommandTest
         }
     }
 
+    @Test
+    @Tag("system")
+    void shouldGiveEachSideTheJarsOfItsOwnProject() throws IOException
+    {
+        for (final String version : List.of("1.0", "2.0"))
+        {
+            writeLog("1.0".equals(version) ? 10_000 : 12_000);
+            final Path jar = directory.resolve("perigee-client/" + version + "/perigee-client-" + version + ".jar");
+            Files.createDirectories(jar.getParent());
+            Files.move(directory.resolve("source.hlog"), jar);
+            final Path side = "1.0".equals(version) ? directory.resolve("old") : directory;
+            TextFiles.replace(side.resolve("pom.xml"), jar.toString());
+            // This Maven has one module with one dependency, and finds no server.
+            TextFiles.replace(side.resolve("mvnw"), """
+                case "$3" in test-compile) mkdir -p a/target; cp pom.xml "a/${5#*=}" ;; *) exit 1 ;; esac
+                """);
+        }
+
+        assertEquals(1, gate("""
+            maven = true
+            command = "cp $(echo $PERIGEE_CLASSPATH | cut -d: -f2) $PERIGEE_GATE_HLOG"
+            control = none
+            """, directory.resolve("old").toString()), err.toString());
+        assertTrue(err.toString().contains("Maven did not get io.perigee:perigee-server:1.0"), err.toString());
+    }
+
     @ParameterizedTest
     @Tag("system")
     @CsvSource(delimiter = '|', textBlock = """

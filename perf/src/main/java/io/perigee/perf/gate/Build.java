@@ -21,9 +21,10 @@ import java.util.stream.Stream;
  */
 public record Build(String role, String label, Path directory)
 {
+    static final Duration TIMEOUT = Duration.ofHours(1);
+
     private static final String GIT_PREFIX = "git:";
     private static final Duration GIT_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration BUILD_TIMEOUT = Duration.ofHours(1);
 
     /**
      * A side in a directory.
@@ -82,18 +83,18 @@ public record Build(String role, String label, Path directory)
     }
 
     /**
-     * Run the build command of a scenario.
+     * Get the jars of this side, and run the build command of a scenario.
      *
      * @throws RunException if it fails.
      */
     public void make(final Scenario scenario, final PrintWriter progress)
     {
+        progress.println("building the " + role + " " + label);
+        final String jars = scenario.load().prepare(directory, progress);
         if (!scenario.build().isEmpty())
         {
-            progress.println("building the " + role + " " + label);
-            ShellSession.run(
-                "the build of the " + role + " " + label, CommandLoad.environment(), scenario.build(), directory,
-                BUILD_TIMEOUT);
+            ShellSession.run("the build of the " + role + " " + label, CommandLoad.environment(jars), scenario.build(),
+                directory, TIMEOUT);
         }
     }
 

@@ -17,12 +17,15 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +52,8 @@ final class CommandLoad implements Load
     private final Duration timeout;
     private final String steadyCore;
     private final GateBroker broker;
+    private final boolean usesMaven;
+    private final Map<Path, ProjectJars> jarsBySide = new HashMap<>();
 
     /**
      * Describe a load.
@@ -57,14 +62,17 @@ final class CommandLoad implements Load
      * @param timeout    of one run.
      * @param steadyCore that the launcher names; null unless the load is steady.
      * @param broker     as in {@link GateBroker}; empty for none.
+     * @param usesMaven  whether each side gets its {@link ProjectJars}.
      */
     CommandLoad(
         final String command,
         final List<String> launcher,
         final Duration timeout,
         final String steadyCore,
-        final String broker)
+        final String broker,
+        final boolean usesMaven)
     {
+        this.usesMaven = usesMaven;
         this.command = command;
         this.launcher = launcher;
         this.timeout = timeout;
@@ -76,25 +84,36 @@ final class CommandLoad implements Load
     /**
      * Words before a user's command that give it the jars of this Perigee, which include HdrHistogram, and JMH with its
      * annotation processor. The jar of the rig is left out, because JMH would run the benchmarks in it.
+     *
+     * @param first class path of the side, which hides those jars; empty for none.
      */
-    static List<String> environment()
+    static List<String> environment(final String first)
     {
         final Path own = Path.of(URI.create(
             CommandLoad.class.getProtectionDomain().getCodeSource().getLocation().toString()));
-        return List.of("env", "PERIGEE_CLASSPATH=" + Stream.of(System.getProperty("java.class.path")
+        final String start = first.isEmpty() ? "" : first + File.pathSeparator;
+        return List.of("env", "PERIGEE_CLASSPATH=" + start + Stream.of(System.getProperty("java.class.path")
             .split(File.pathSeparator)).map((entry) -> Path.of(entry).toAbsolutePath())
             .filter((entry) -> !isSameFile(own, entry)).map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator)));
     }
 
     @Override
+    public String prepare(final Path directory, final PrintWriter progress)
+    {
+        jarsBySide.put(directory, usesMaven ? ProjectJars.of(directory, progress) : ProjectJars.NONE);
+        return jarsBySide.get(directory).classPath();
+    }
+
+    @Override
     public Sample run(final Path directory, final long delayNs)
     {
+        final ProjectJars jars = jarsBySide.getOrDefault(directory, ProjectJars.NONE);
         try (TemporaryDirectory temporary = new TemporaryDirectory("gate"))
         {
             final Path files = temporary.path().toAbsolutePath();
             final List<String> prefix = new ArrayList<>(launcher);
-            prefix.addAll(environment());
+            prefix.addAll(environment(jars.classPath()));
             prefix.add(DELAY_VARIABLE + "=" + delayNs);
             Stream.of(LOG_VARIABLE, FIGURES_VARIABLE, JMH_VARIABLE)
                 .forEach((variable) -> prefix.add(variable + "=" + files.resolve(variable)));
@@ -105,7 +124,7 @@ final class CommandLoad implements Load
             }
             if (null != broker)
             {
-                prefix.add("NAMESRV_ADDR=" + broker.prepare(directory));
+                prefix.add("NAMESRV_ADDR=" + broker.prepare(directory, serverJars(jars)));
             }
             try (SpeedLog speeds = null == steadyCore ? null : new SpeedLog(steadyCore))
             {
@@ -138,6 +157,13 @@ final class CommandLoad implements Load
     public void close()
     {
         CloseHelper.close(broker);
+    }
+
+    /** The broker of another version lacks the launcher's flags, so the gate's own one must lack them beside it. */
+    private String serverJars(final ProjectJars side)
+    {
+        final boolean hasOtherVersion = jarsBySide.values().stream().anyMatch((jars) -> !jars.server().isEmpty());
+        return hasOtherVersion && side.server().isEmpty() ? System.getProperty("java.class.path") : side.server();
     }
 
     private long runCommand(final List<String> prefix, final Path directory)

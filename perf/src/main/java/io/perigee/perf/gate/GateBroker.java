@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The broker that the gate starts for a user's command. The runs of both sides share it as long as their settings are
- * the same, so that its own differences between JVMs are no part of the noise.
+ * The broker that the gate starts for a user's command. The runs of both sides share it as long as their settings and
+ * versions are the same, so that its own differences between JVMs are no part of the noise.
  */
 final class GateBroker implements AutoCloseable
 {
@@ -44,11 +44,15 @@ final class GateBroker implements AutoCloseable
         this.jvmFlags = jvmFlags;
     }
 
-    /** Have a broker with the settings of a side ready, and return its address. */
-    String prepare(final Path directory)
+    /**
+     * Have a broker with the settings of a side ready, and return its address.
+     *
+     * @param jars that hide those of the gate; empty for none.
+     */
+    String prepare(final Path directory, final String jars)
     {
         final Path file = FLUSH_MODES.contains(choice) ? null : directory.resolve(choice);
-        final String text = null == file ? choice : textOf(file);
+        final String text = jars + "\n" + (null == file ? choice : textOf(file));
         if (!text.equals(settingsText))
         {
             close();
@@ -58,9 +62,10 @@ final class GateBroker implements AutoCloseable
             final List<String> dev = Topology.with(topology.dev(),
                 "--data", workspace.newDirectory(null, "data").toString(),
                 "--aeron-dir", workspace.newDriverDirectory().toString());
+            final JvmFlags flags = jars.isEmpty() ? jvmFlags : jvmFlags.after(jars);
             process = new ChildProcess("the gate's broker", null == file ?
-                jvmFlags.server(false, SMALL_LOG, Topology.with(dev, "--flush", choice)) :
-                jvmFlags.server(false, List.of(), Topology.with(dev, "--config", file.toString())),
+                flags.server(false, SMALL_LOG, Topology.with(dev, "--flush", choice)) :
+                flags.server(false, List.of(), Topology.with(dev, "--config", file.toString())),
                 workspace.newDirectory(null, "log").resolve("broker.log")).guarded();
             ProcessCluster.awaitReady(process);
             settingsText = text;

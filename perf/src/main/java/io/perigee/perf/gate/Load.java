@@ -1,5 +1,6 @@
 package io.perigee.perf.gate;
 
+import java.io.PrintWriter;
 import java.nio.file.Path;
 
 /**
@@ -16,6 +17,12 @@ public interface Load extends AutoCloseable
      * @throws io.perigee.process.RunException if the run fails.
      */
     Sample run(Path directory, long delayNs);
+
+    /** Get the jars of a side before its build, and return their class path; empty if it has none of its own. */
+    default String prepare(final Path directory, final PrintWriter progress)
+    {
+        return "";
+    }
 
     /** Whether its runs share something that is cold in the first one, which then does not count. */
     default boolean needsFirstRun()

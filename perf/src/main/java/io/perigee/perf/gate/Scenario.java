@@ -48,7 +48,7 @@ public record Scenario(
 {
     private static final List<String> KEYS = Stream.concat(
         Stream.of("rig", "command", "build", "metrics", "control", "cpus", "timeout", "time", "steady",
-            "broker", "budget"),
+            "broker", "maven", "budget"),
         Metric.KINDS.stream().map((kind) -> "budget." + kind)).toList();
     private static final List<String> LIST_KEYS = List.of("metrics", "cpus");
     private static final List<String> SHELL_KEYS = List.of("command", "build");
@@ -58,6 +58,7 @@ public record Scenario(
         "cpus", "",
         "steady", "false",
         "broker", "",
+        "maven", "false",
         "timeout", "2m");
     /** A checkout of Perigee builds itself if its sources have changed; a distribution has no such script. */
     private static final String PERIGEE_BUILD = "test ! -x scripts/perigee || scripts/perigee perf --version";
@@ -117,13 +118,13 @@ public record Scenario(
         given.keySet().forEach(Scenario::checkKey);
         final boolean isRig = given.containsKey("rig");
         require(isRig != given.containsKey("command"), "exactly one of rig and command must be set");
-        Stream.of("timeout", "steady", "broker").forEach((key) ->
+        Stream.of("timeout", "steady", "broker", "maven").forEach((key) ->
             require(!isRig || !given.containsKey(key), key + " is only for a command: the rig has its own"));
         final Map<String, String> texts = new HashMap<>(DEFAULTS);
         given.forEach((key, value) -> texts.put(key, text(key, value)));
         final Duration timeout = duration("timeout", texts.get("timeout"));
         final String cpus = String.join(",", parts(texts.get("cpus").replaceAll("\\h*[-\u2013]\\h*", "-")));
-        final String steadyCore = steadyCore(texts.get("steady"), cpus);
+        final String steadyCore = isOn("steady", texts) ? steadyCore(cpus) : null;
         final List<String> launcher = launcher(null == steadyCore ? cpus : steadyCore);
         Budgets budgets = Budgets.DEFAULT;
         for (final String key : KEYS.stream().filter((it) -> it.startsWith("budget") && given.containsKey(it)).toList())
@@ -140,7 +141,8 @@ public record Scenario(
             budgets,
             given.containsKey("time") ? duration("time", texts.get("time")) : null,
             isRig ? rigLoads.of(texts.get("rig"), launcher, false) :
-            new CommandLoad(texts.get("command"), launcher, timeout, steadyCore, texts.get("broker")),
+            new CommandLoad(
+                texts.get("command"), launcher, timeout, steadyCore, texts.get("broker"), isOn("maven", texts)),
             "none".equalsIgnoreCase(control) ? null : rigLoads.of(control, launcher, true));
     }
 
@@ -175,14 +177,15 @@ public record Scenario(
         }
     }
 
-    /** Null unless the scenario is steady. */
-    private static String steadyCore(final String steady, final String cpus)
+    private static boolean isOn(final String key, final Map<String, String> texts)
     {
-        require(steady.matches("(?i)true|false|yes|no|on|off"), "steady must be true or false, not " + steady);
-        if (steady.matches("(?i)false|no|off"))
-        {
-            return null;
-        }
+        final String text = texts.get(key);
+        require(text.matches("(?i)true|false|yes|no|on|off"), key + " must be true or false, not " + text);
+        return text.matches("(?i)true|yes|on");
+    }
+
+    private static String steadyCore(final String cpus)
+    {
         require(cpus.matches("[0-9]*"), "steady measures the speed of one core: name only one in cpus");
         require(Shell.has("taskset"), "steady needs the command taskset: install util-linux");
         return cpus.isEmpty() ? SpeedLog.lastCore() : cpus;
