@@ -3,9 +3,11 @@ package io.perigee.perf.results;
 import io.perigee.perf.compare.Figure;
 import io.perigee.perf.scenario.MachineFacts;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** The result file of the published measurements. */
 record Campaign(JsonNode json)
@@ -26,6 +28,21 @@ record Campaign(JsonNode json)
             new Headline("Fan-out to 50 readers of the log", "shared memory, no fsync",
                 best("fan-out", Figure.THOUSANDS)),
             new Headline("Throughput of a Raft group", "network, fsync, 3 members", best("raft", Figure.THOUSANDS)));
+    }
+
+    /** Replace the lines that a later result has. They keep its environment, and the other lines stay as they are. */
+    void add(final JsonNode later)
+    {
+        final List<Line> lines = later.required("rows").valueStream().map(Line::new).toList();
+        lines.forEach((line) -> new Campaign(later).lines(line.row()));
+        final List<String> labels = lines.stream().map(Line::label).toList();
+        final ArrayNode rows = json.withArray("/rows").removeIf((old) -> labels.contains(new Line(old).label()));
+        lines.forEach((line) -> rows.addObject().setAll(line.json().asObject())
+            .setAll(Map.of("environment", later.required("environment"))));
+        final String date = new MachineFacts(later.required("environment")).date();
+        later.path("notes").valueStream().map((note) -> "On " + date + ": " + note.asString())
+            .filter((note) -> json.path("notes").valueStream().map(JsonNode::asString).noneMatch(note::equals))
+            .forEach(json.withArray("/notes")::add);
     }
 
     /** The names of all rows, sorted. */

@@ -2,11 +2,13 @@ package io.perigee.perf.results;
 
 import io.perigee.perf.compare.ComparisonTable;
 import io.perigee.perf.compare.Figure;
+import io.perigee.perf.scenario.MachineFacts;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
 import tools.jackson.databind.JsonNode;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /** One figure of Perigee beside one peer, as {@code peers.json} has it. */
 record Line(JsonNode json)
@@ -21,6 +23,18 @@ record Line(JsonNode json)
     Figure figure()
     {
         return Figure.valueOf(json.required("figure").asString().toUpperCase(Locale.ROOT));
+    }
+
+    /** When and where the line was measured, if that was after the others. */
+    Optional<MachineFacts> ownFacts()
+    {
+        return json.optional("environment").map(MachineFacts::new);
+    }
+
+    /** The lines with the same label are measured together. */
+    String label()
+    {
+        return "`" + row() + "` beside " + peerName();
     }
 
     String peerName()

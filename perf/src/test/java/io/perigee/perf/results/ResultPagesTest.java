@@ -17,6 +17,7 @@ class ResultPagesTest
 {
     private static final Path ROOT = Path.of("..");
     private static final Path PERFORMANCE = ROOT.resolve("docs/performance.md");
+    private static final Path RESULTS = ROOT.resolve("docs/results.json");
     private static final String END = "<!-- end of results -->";
 
     private final ObjectNode json = JsonMapper.shared().createObjectNode();
@@ -26,6 +27,12 @@ class ResultPagesTest
     void shouldHoldThePagesAndThePictureToTheResultFile() throws IOException
     {
         final Campaign published = published();
+        final String later = System.getProperty("results.add");
+        if (null != later)
+        {
+            published.add(JsonMapper.shared().readTree(Path.of(later)));
+            hold(RESULTS, published.json().toPrettyString() + "\n");
+        }
         for (final Path page : List.of(ROOT.resolve("README.md"), PERFORMANCE))
         {
             final String text = Files.readString(page);
@@ -80,6 +87,26 @@ class ResultPagesTest
     }
 
     @Test
+    void shouldReplaceOnlyTheLinesOfALaterResultAndNameItsDate()
+    {
+        add("durable-udp", "thousands", "Kafka", 800, 700, "Perigee is ahead");
+        final ObjectNode later = json.deepCopy();
+        later.putObject("environment").put("time", "2027-02-01T10:00:00Z").put("version", "9.1");
+        json.removeAll();
+        add("durable-udp", "thousands", "Kafka", 900, 300, "Perigee is ahead");
+        add("durable-udp", "thousands", "RocketMQ", 900, 40, "Perigee is ahead");
+
+        campaign.add(later);
+        campaign.add(later);
+
+        assertEquals(
+            List.of(40.0, 700.0), campaign.lines("durable-udp").stream().map((it) -> it.peer().median()).toList());
+        final String page = ResultTables.fill("<!-- results: durable-udp -->\n" + END, campaign);
+        assertTrue(page.contains("|\n\n`durable-udp` beside Kafka: measured on 2027-02-01, 10:00 UTC.\n"), page);
+        assertTrue(page.contains("Software: Perigee 9.1."), page);
+    }
+
+    @Test
     void shouldNotPublishARowWithoutAnInterval()
     {
         add("replay", "catch_up", "Archive", 2e6, 8e6, "too few runs").withObject("/ratio").remove("low");
@@ -90,7 +117,7 @@ class ResultPagesTest
 
     private static Campaign published()
     {
-        return new Campaign(JsonMapper.shared().readTree(ROOT.resolve("docs/results.json")));
+        return new Campaign(JsonMapper.shared().readTree(RESULTS));
     }
 
     private static void hold(final Path file, final String expected) throws IOException

@@ -51,8 +51,9 @@ final class ResultPicture
         add("<g transform='translate(%d %d)'>", x, y);
         add("<text y='14' font-weight='bold'>%s</text>",
             Plot.escape(headline.title() + (line.isClear() ? "" : ": " + line.ahead())));
-        add("<text y='31' font-size='12' fill='#555555'>%s; %s is better</text>",
-            Plot.escape(headline.conditions()), line.isRate() ? "longer" : "shorter");
+        add("<text y='31' font-size='12' fill='#555555'>%s; %s is better%s</text>",
+            Plot.escape(headline.conditions()), line.isRate() ? "longer" : "shorter", Plot.escape(line.ownFacts()
+            .map((facts) -> "; version " + facts.environment().path("version").asString()).orElse("")));
         bar(38, "Perigee", PERIGEE_COLOUR, line, line.perigee(), scale);
         bar(38 + BAR_HEIGHT + 4, line.peerName(), PEER_COLOUR, line, line.peer(), scale);
         add("</g>");

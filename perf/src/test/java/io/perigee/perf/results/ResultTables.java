@@ -2,10 +2,16 @@ package io.perigee.perf.results;
 
 import io.perigee.perf.compare.ComparisonTable;
 import io.perigee.perf.compare.Figure;
+import io.perigee.perf.scenario.MachineFacts;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,6 +64,9 @@ final class ResultTables
             table.add(cells(headline.title(), headline.conditions(), line.text(line.perigee().median()),
                 line.peerName(), line.text(line.peer().median()), line.ahead()));
         }
+        table.addAll(measuredLater(campaign.headlines().stream().map(Campaign.Headline::line),
+            (line) -> "The figures beside " + line.peerName(), (facts) -> "Measured on " + facts.date() +
+            ", with version " + facts.environment().path("version").asString() + "."));
         return table;
     }
 
@@ -72,7 +81,20 @@ final class ResultTables
             .forEach((line) -> table.add(cells("`" + line.row() + "`", line.title() + ", " + line.unit(),
                 ComparisonTable.spread(line.perigee()), line.peerName(), ComparisonTable.spread(line.peer()),
                 ComparisonTable.ratio(line.ratio()), Integer.toString(line.pairs()), line.ahead())));
+        table.addAll(measuredLater(
+            Stream.of(rows).map(campaign::lines).flatMap(List::stream), Line::label, MachineFacts::sentence));
         return table;
+    }
+
+    /** A paragraph for each later measurement among some lines. */
+    private static List<String> measuredLater(
+        final Stream<Line> lines, final Function<Line, String> names, final Function<MachineFacts, String> sentences)
+    {
+        final Map<String, Set<String>> namesByText = new LinkedHashMap<>();
+        lines.forEach((line) -> line.ownFacts().map(sentences).ifPresent((text) ->
+            namesByText.computeIfAbsent(text, (unused) -> new LinkedHashSet<>()).add(names.apply(line))));
+        return namesByText.entrySet().stream().flatMap((entry) -> Stream.of("", String.join(", ", entry.getValue()) +
+            ": " + entry.getKey().replaceFirst("^M", "m").replaceAll("(?<=\\.) (?=Machine|Software)", "\n"))).toList();
     }
 
     private static String cells(final String... cells)
