@@ -346,6 +346,8 @@ public enum ErrorCode
     /** Each broker has a log of its own. */
     BROKER_NOT_NAMED(2116, "there are several brokers, and a client without a broker's name reaches only one",
         "Open one for each broker, and name it with Subscription.broker, admin(name) or --broker."),
+    /** The policy, or the permission of a topic, has given or taken the right. The next session reports a denial. */
+    READ_RIGHT_CHANGED(2117, "the right to read the topic has changed", "Connect again."),
     /** A reader does not skip a damaged message unless its program has asked for that. */
     WAITS_AT_DAMAGE(2120, "a queue waits at a damaged message",
         "Restore the named file from a backup. To give the message up, run 'perigee groups skip'."),

@@ -128,7 +128,7 @@ final class ConsumerLog
         {
             isDisconnected = true;
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
-                GroupAssignment.isMismatch(code);
+                ErrorCode.READ_RIGHT_CHANGED == code || GroupAssignment.isMismatch(code);
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
                 "is disconnected from " + brokerName + " and reconnects: " + describe(code, explanation));
         }

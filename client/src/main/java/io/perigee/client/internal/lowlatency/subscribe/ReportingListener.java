@@ -16,7 +16,8 @@ public final class ReportingListener implements SubscriptionListener
 {
     /** These ends of a session are part of normal operation, and the next session follows at once. */
     private static final Set<ErrorCode> ROUTINE_ENDS = EnumSet.of(ErrorCode.OK, ErrorCode.TOPIC_CHANGED,
-        ErrorCode.NOT_LEADER, ErrorCode.NOT_MASTER, ErrorCode.TERM_ENDED, ErrorCode.SHUTTING_DOWN);
+        ErrorCode.READ_RIGHT_CHANGED, ErrorCode.NOT_LEADER, ErrorCode.NOT_MASTER, ErrorCode.TERM_ENDED,
+        ErrorCode.SHUTTING_DOWN);
 
     private final SubscriptionListener listener;
     private final FaultReporter reporter;

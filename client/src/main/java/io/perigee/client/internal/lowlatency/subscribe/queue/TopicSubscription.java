@@ -28,8 +28,10 @@ public final class TopicSubscription extends TopicSelection
         MISSING,
         /** The policy keeps the broker from describing the topic. */
         HIDDEN,
-        /** The topic lacks the permission to read, or a queue of the filter. */
-        UNREADABLE
+        /** The topic lacks the permission to read. */
+        UNREADABLE,
+        /** The topic lacks a queue of the filter. */
+        INCOMPLETE
     }
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
@@ -37,6 +39,7 @@ public final class TopicSubscription extends TopicSelection
         .from(State.MISSING, State.values())
         .from(State.HIDDEN, State.values())
         .from(State.UNREADABLE, State.values())
+        .from(State.INCOMPLETE, State.values())
         .from(State.DESCRIBED, State.UNKNOWN);
 
     private final TopicFilter filter;
@@ -268,7 +271,7 @@ public final class TopicSubscription extends TopicSelection
         firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
         if (lacksQueues(queueCount))
         {
-            transition(State.UNREADABLE);
+            transition(State.INCOMPLETE);
             return ErrorCode.QUEUE_NOT_FOUND;
         }
 
@@ -329,18 +332,22 @@ public final class TopicSubscription extends TopicSelection
     /**
      * Compare a later description with the one that this session has begun with.
      *
-     * @return OK, TOPIC_CHANGED, or why the topic cannot be read any more.
+     * @return OK, TOPIC_CHANGED, READ_RIGHT_CHANGED, or why the topic cannot be read any more.
      */
     public ErrorCode change(final TopicReplyDecoder reply)
     {
         final ErrorCode status = status(reply);
         if (isDescribed() ? ErrorCode.ACCESS_DENIED == status : isHidden() && ErrorCode.TOPIC_NOT_FOUND == status)
         {
-            return ErrorCode.TOPIC_CHANGED;
+            return ErrorCode.READ_RIGHT_CHANGED;
         }
         if (ErrorCode.OK != status || lacksQueues(reply.readQueueCount()))
         {
             return isDescribed() ? status : ErrorCode.OK;
+        }
+        if (isHidden() || State.UNREADABLE == state)
+        {
+            return ErrorCode.READ_RIGHT_CHANGED;
         }
 
         return isDescribed() && reply.topicId() == topicId && reply.readQueueCount() == queueCount ?
