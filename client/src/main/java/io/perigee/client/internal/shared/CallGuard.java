@@ -5,12 +5,14 @@ import io.perigee.protocol.ErrorCode;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Marks the calls of one publisher, subscriber or other polled object. The mark rejects a second thread, delays the
@@ -33,6 +35,10 @@ public final class CallGuard
     private static final long NO_INPUT = -1;
     /** Time without a call after which a closing thread polls in place of the object's own thread. */
     private static final long ALONE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The classes that a call of the client runs by itself. */
+    private static final List<String> OWN_CODE = List.of("java.", "javax.", "jdk.", "sun.", "com.sun.", "io.aeron.",
+        "org.agrona.", "io.perigee.client.", "io.perigee.journal.", "io.perigee.platform.", "io.perigee.protocol.",
+        "io.perigee.settings.", "io.perigee.transport.");
     /** An atomic object would cost each message a dependent load. */
     private static final VarHandle PROGRESS;
 
@@ -321,7 +327,17 @@ public final class CallGuard
             final String detail = describeCallback() + " has run for " + SLOW_SECONDS + " s";
             final Throwable stack = new Throwable("the stack of " + thread.getName());
             stack.setStackTrace(thread.getStackTrace());
-            if (current == (long)PROGRESS.getVolatile(this))
+            final boolean isOwnWork = !isInCallback && !hasCallback(stack.getStackTrace());
+            if (current != (long)PROGRESS.getVolatile(this))
+            {
+                return;
+            }
+            if (isOwnWork)
+            {
+                reporter.warn("a call has been held up in the client's own work for " + SLOW_SECONDS +
+                    " s. Check whether the machine is overloaded.", stack);
+            }
+            else
             {
                 reporter.log(ErrorCode.LISTENER_SLOW, detail, stack);
             }
@@ -357,6 +373,14 @@ public final class CallGuard
         {
             monitor.add(this);
         }
+    }
+
+    /** Listeners are not named to the guard. One runs if the client has called code of another origin. */
+    static boolean hasCallback(final StackTraceElement[] stack)
+    {
+        return Stream.of(stack).map(StackTraceElement::getClassName)
+            .dropWhile((name) -> OWN_CODE.stream().anyMatch(name::startsWith))
+            .anyMatch((name) -> name.startsWith("io.perigee.client.internal."));
     }
 
     private String describeCallback()

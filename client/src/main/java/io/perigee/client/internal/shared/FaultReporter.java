@@ -103,10 +103,7 @@ public final class FaultReporter
     /** Queue a line that has no code. */
     public void warn(final String text)
     {
-        if (NONE != this)
-        {
-            monitor.log(name + ": " + text, null);
-        }
+        warn(text, null);
     }
 
     /** Write the queued lines in the calling thread. Only methods that may block call this. */
@@ -123,7 +120,16 @@ public final class FaultReporter
     {
         if (NONE != this)
         {
-            monitor.log(name + ": " + new PerigeeException(code, detail).describe(), stack);
+            warn(new PerigeeException(code, detail).describe(), stack);
+        }
+    }
+
+    /** Any thread. */
+    void warn(final String text, final Throwable stack)
+    {
+        if (NONE != this)
+        {
+            monitor.log(name + ": " + text, stack);
         }
     }
 

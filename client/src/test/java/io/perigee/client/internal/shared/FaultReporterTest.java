@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Logger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -105,6 +106,18 @@ class FaultReporterTest
         check(100);
         assertEquals(1, lines.size());
         assertTrue(lines.get(0).contains("save has run for 10 s"), lines.get(0));
+    }
+
+    @Test
+    void shouldFindAListenerOnlyAboveTheClientInAStack()
+    {
+        final Function<String, Boolean> hasCallback = (names) -> CallGuard.hasCallback(Stream.of(names.split(" "))
+            .map((name) -> new StackTraceElement(name, "run", null, 0)).toArray(StackTraceElement[]::new));
+        final String poll = " io.perigee.client.internal.Polled desk.Main java.lang.Thread";
+
+        assertFalse(hasCallback.apply("java.lang.Thread io.aeron.Aeron io.perigee.transport.Link" + poll));
+        assertTrue(hasCallback.apply("java.lang.Thread desk.Listener" + poll));
+        assertTrue(hasCallback.apply("io.perigee.client.internal.Sender desk.Listener" + poll));
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.perigee.client.internal.shared.thread;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -15,7 +18,23 @@ public final class PollingTurn
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
 
-    private record Holder(Thread thread, Runnable whenEnded)
+    private enum Delay
+    {
+        TASK("a listener or callback blocks the polling thread (" + ErrorCode.LISTENER_SLOW.label() + "), which " +
+            "delays other messages by up to 60 ms. Turn setListenerOnPollingThread or setCallbackOnPollingThread " +
+            "off for calls that block; perigee.cores turns them on by default."),
+        OWN_WORK("the polling thread is held up in the client's own work, which delays messages. Check whether the " +
+            "machine is overloaded.");
+
+        private final String text;
+
+        Delay(final String text)
+        {
+            this.text = text;
+        }
+    }
+
+    private record Holder(Thread thread, Runnable whenEnded, AtomicBoolean isInTask)
     {
     }
 
@@ -24,8 +43,9 @@ public final class PollingTurn
     /** Has lost its turn, and has not returned from its call. */
     private final AtomicReference<Thread> absent = new AtomicReference<>();
     private final SharedRunner agent;
+    private final Set<Delay> reported = EnumSet.noneOf(Delay.class);
     private long absentSinceNs;
-    private boolean isReported;
+    private AtomicBoolean isAbsentInTask;
 
     PollingTurn(final SharedRunner agent)
     {
@@ -71,7 +91,7 @@ public final class PollingTurn
             return false;
         }
         polledNs.set(nowNs);
-        return holder.compareAndSet(null, new Holder(Thread.currentThread(), whenEnded));
+        return holder.compareAndSet(null, new Holder(Thread.currentThread(), whenEnded, new AtomicBoolean()));
     }
 
     boolean isTaken()
@@ -92,6 +112,13 @@ public final class PollingTurn
         return Math.max(0, agent.tryCycle());
     }
 
+    /** The mark that the caller sets while it runs a task of the application. Without the turn it has no effect. */
+    AtomicBoolean taskMark()
+    {
+        final Holder current = holder.get();
+        return null != current && Thread.currentThread() == current.thread ? current.isInTask : new AtomicBoolean();
+    }
+
     /** Whether an I/O thread may skip its cycle. Ends the turn of a thread that is absent. */
     boolean isServed(final long nowNs)
     {
@@ -108,6 +135,7 @@ public final class PollingTurn
         if (absent.compareAndSet(null, current.thread))
         {
             absentSinceNs = nowNs;
+            isAbsentInTask = current.isInTask;
             if (current != holder.get())
             {
                 absent.set(null);
@@ -121,15 +149,17 @@ public final class PollingTurn
     private void reportIfBlocked(final long nowNs)
     {
         final Thread thread = absent.get();
-        if (null != thread && !isReported && nowNs - absentSinceNs >= WaitPlan.LULL_NS)
+        if (null == thread || nowNs - absentSinceNs < WaitPlan.LULL_NS)
         {
-            isReported = true;
+            return;
+        }
+
+        final Delay delay = isAbsentInTask.get() ? Delay.TASK : Delay.OWN_WORK;
+        if (reported.add(delay))
+        {
             final Throwable stack = new Throwable("the stack of " + thread.getName());
             stack.setStackTrace(thread.getStackTrace());
-            LOGGER.log(System.Logger.Level.WARNING, agent.roleName() + ": a listener or callback blocks the polling " +
-                "thread (" + ErrorCode.LISTENER_SLOW.label() + "), which delays other messages by up to 60 ms. Turn " +
-                "setListenerOnPollingThread or setCallbackOnPollingThread off for calls that block; " +
-                "perigee.cores turns them on by default.", stack);
+            LOGGER.log(System.Logger.Level.WARNING, agent.roleName() + ": " + delay.text, stack);
         }
     }
 

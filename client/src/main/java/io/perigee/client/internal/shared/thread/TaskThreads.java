@@ -280,6 +280,7 @@ public final class TaskThreads implements Executor
     /** Poll the agent and run its tasks, until there is a silence or the tasks are slow. */
     private void serve(final PollingTurn current)
     {
+        final AtomicBoolean isInTask = current.taskMark();
         try
         {
             if (Thread.currentThread() != lastPoller)
@@ -292,7 +293,7 @@ public final class TaskThreads implements Executor
             while (!isClosed && waiter.idleNs() < WaitPlan.MAX_WAIT_NS && current.isHeldByCaller())
             {
                 final int workCount = current.poll(clock.nanoTime()) + (tasks.isEmpty() ? 0 : 1);
-                if (workCount > 0 && !runBriefly())
+                if (workCount > 0 && !runBriefly(isInTask))
                 {
                     return;
                 }
@@ -306,13 +307,15 @@ public final class TaskThreads implements Executor
     }
 
     /** Returns false if the tasks take too long for one thread. */
-    private boolean runBriefly()
+    private boolean runBriefly(final AtomicBoolean isInTask)
     {
         final long startNs = clock.nanoTime();
         Runnable task;
         while (null != (task = tasks.poll()))
         {
+            isInTask.setRelease(true);
             runTask(task);
+            isInTask.setRelease(false);
             if (!tasks.isEmpty() && clock.nanoTime() - startNs >= WaitPlan.MIN_TICK_NS)
             {
                 return false;

@@ -2,6 +2,7 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.platform.idle.WaitPlan;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,11 +30,14 @@ class PollingTurnTest implements Agent
     private final TaskThreads threads = new TaskThreads(2, Integer::toString, SystemNanoClock.INSTANCE);
     private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
+    private final Logger logger = Logger.getLogger("io.perigee.client");
+    private final Queue<String> reports = new ConcurrentLinkedQueue<>();
     private volatile Thread lastPoller;
 
     @BeforeEach
     void before()
     {
+        logger.setFilter((record) -> !reports.add(record.getMessage()));
         threads.pollWith(runner.pollingTurn());
         runner.start();
     }
@@ -45,6 +48,7 @@ class PollingTurnTest implements Agent
         gate.complete(null);
         threads.close();
         runner.close(client::close);
+        logger.setFilter(null);
     }
 
     @Test
@@ -86,23 +90,26 @@ class PollingTurnTest implements Agent
     @Test
     void shouldReportABlockedPollingThreadOnce()
     {
-        final Logger logger = Logger.getLogger("io.perigee.client");
-        final Queue<LogRecord> reports = new ConcurrentLinkedQueue<>();
-        logger.setFilter((record) -> !record.getMessage().contains("PG-1043") || !reports.add(record));
-        try
-        {
-            runInTurn(gate::join);
-            await(() -> !reports.isEmpty());
-            runInTurn(gate::join);
-            final long startNs = System.nanoTime();
-            await(() -> System.nanoTime() - startNs > 6 * SharedRunner.REST_NS);
+        runInTurn(gate::join);
+        await(() -> 0 != countReports("PG-1043"));
+        runInTurn(gate::join);
+        final long startNs = System.nanoTime();
+        await(() -> System.nanoTime() - startNs > 6 * SharedRunner.REST_NS);
 
-            assertEquals(1, reports.size());
-        }
-        finally
-        {
-            logger.setFilter(null);
-        }
+        assertEquals(1, countReports("PG-1043"));
+    }
+
+    @Test
+    void shouldNotBlameATaskForACycleThatIsHeldUp()
+    {
+        final PollingTurn turn = new SharedRunner(this, client.context(), () -> false).pollingTurn();
+        turn.tryTake(0, () -> {});
+
+        turn.isServed(WaitPlan.REST_NS);
+        turn.isServed(WaitPlan.REST_NS + WaitPlan.LULL_NS);
+
+        assertEquals(1, countReports("the client's own work"));
+        assertEquals(0, countReports("PG-1043"));
     }
 
     @Test
@@ -181,6 +188,11 @@ class PollingTurnTest implements Agent
             poller = begun.join();
         }
         return poller;
+    }
+
+    private long countReports(final String text)
+    {
+        return reports.stream().filter((report) -> report.contains(text)).count();
     }
 
     private void awaitSleep(final Thread thread)
