@@ -17,7 +17,7 @@ public enum DirectReadState
     NEWER_RECORDS("the broker may write records that this client cannot read: upgrade the client"),
     NO_ACCESS("the file 'window' in the broker's data directory cannot be mapped: run the subscriber as the broker's " +
         "user, with that directory under the same path"),
-    NOT_OFFERED("the broker offers its window only to a subscriber in shared memory that takes a large share of a " +
+    NOT_OFFERED("the window is only for a subscriber in shared memory that polls often and takes a large share of a " +
         "busy log, unless the subscription asks for direct read");
 
     private final String description;

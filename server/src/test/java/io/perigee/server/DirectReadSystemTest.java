@@ -9,6 +9,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.shared.WindowMapper;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -23,9 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -105,6 +108,35 @@ class DirectReadSystemTest
                 exchangeUntil(DirectReadState.NO_ACCESS, publisher, subscriber);
                 exchange(publisher, subscriber);
             }
+        }
+    }
+
+    @Test
+    void shouldMapTheWindowOutsideThePollingThread()
+    {
+        final CompletableFuture<Thread> mappingThread = new CompletableFuture<>();
+        final WindowMapper failing = new WindowMapper()
+        {
+            @Override
+            public UnsafeBuffer map(final String path, final int lengthBytes)
+            {
+                mappingThread.complete(Thread.currentThread());
+                return null;
+            }
+
+            @Override
+            public void unmap(final UnsafeBuffer mapping)
+            {
+            }
+        };
+        try (PerigeeServer server = launch();
+            PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Publisher publisher = client.addPublisher(TOPIC, 0);
+            Subscriber subscriber = client.addSubscriber(new Subscription().topic(TOPIC).windowMapper(failing)))
+        {
+            exchangeUntil(DirectReadState.NO_ACCESS, publisher, subscriber);
+
+            assertNotSame(Thread.currentThread(), mappingThread.join());
         }
     }
 

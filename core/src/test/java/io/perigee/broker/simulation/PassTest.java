@@ -180,6 +180,7 @@ class PassTest extends SubscriberCluster
 
         assertReceived(sent);
         assertTrue(inPass(source) > before);
+        assertEquals(Source.WINDOW == source ? 1 : 0, mappingCount);
         assertEquals(List.of(), member.events);
     }
 

@@ -54,6 +54,7 @@ abstract class SubscriberCluster
     /** Bodies that the members have got. */
     final List<String> received = new ArrayList<>();
     Consumer<BrokerContext> settings = (ctx) -> {};
+    long sessionTimeoutMs = 600;
     private int hostCount;
 
     void passMs(final long durationMs)
@@ -89,7 +90,7 @@ abstract class SubscriberCluster
             .nameServers(SimulatedNameServer.ADDRESSES).clientId("client" + hostCount).maxMessageLengthBytes(2048)
             .set(ClientContext.RECONNECT_MAX, TimeUnit.MILLISECONDS.toNanos(100))
             .set(ClientContext.KEEP_ALIVE_INTERVAL, TimeUnit.MILLISECONDS.toNanos(100))
-            .set(ClientContext.SESSION_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(600))
+            .set(ClientContext.SESSION_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs))
             .transport(host.clientTransport()).datagrams(host.datagramTransport())
             .nanoClock(clock).epochClock(clock).random(simulation.random("client" + hostCount))
             .idleStrategy(() -> new SteppingIdleStrategy(() -> passMs(1)));
@@ -195,9 +196,12 @@ abstract class SubscriberCluster
         final GroupAssignment assignment;
         MessageHandler handler = (message) -> {};
         int limit = 10;
+        /** Between the starts of two polls. */
+        long intervalMs;
         private final Supplier<Subscription> subscription;
         private final SimulatedActor actor;
         private boolean wasConnected;
+        private long pollNs;
 
         Member(final Supplier<Subscription> subscription)
         {
@@ -255,6 +259,11 @@ abstract class SubscriberCluster
 
         private int poll()
         {
+            if (simulation.nowNs() - pollNs < TimeUnit.MILLISECONDS.toNanos(intervalMs))
+            {
+                return 0;
+            }
+            pollNs = simulation.nowNs();
             return subscribers.stream().mapToInt((subscriber) -> subscriber.poll(this::onMessage, limit)).sum();
         }
 

@@ -1,5 +1,7 @@
 package io.perigee.client.internal.shared;
 
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
  * Supervises the objects of one client from outside the threads that poll them. Thread-safe.
  * <ul>
  * <li>The runtime calls {@link #check}, which finds calls that do not return, and writes the queued log lines.</li>
+ * <li>The same thread runs the tasks that a poll must not run itself, because they allocate or use files.</li>
  * <li>A thread that closes a {@link Sender} takes its guard under the lock, so it can poll beside the owner.</li>
  * <li>{@link #close} releases the transport when no {@link CallGuard} is in use, because an access to unmapped memory
  * ends the JVM. Later calls start under the lock, so each call runs wholly before or after the release.</li>
@@ -30,15 +33,19 @@ public final class ClientMonitor
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** For the call of another thread. Only a handler that blocks takes longer. */
     private static final int MAX_PAUSES = 1000;
+    private static final int MAX_TASKS = 64;
 
     private record Line(String text, Throwable stack)
     {
     }
 
     private final Queue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
+    private final Queue<Runnable> tasks = new ManyToOneConcurrentArrayQueue<>(MAX_TASKS);
     private final AtomicInteger droppedLines = new AtomicInteger();
     private final CounterTable counters = new CounterTable();
     private volatile CallGuard[] guards = {};
+    /** Null if no thread runs tasks. */
+    private volatile Runnable taskSignal;
     private volatile int checkCount;
     private volatile boolean isClosing;
     private volatile boolean isClosed;
@@ -57,6 +64,35 @@ public final class ClientMonitor
             guard.check();
         }
         flush();
+    }
+
+    /** @param signal makes one thread call {@link #runTasks()} soon. */
+    public void taskSignal(final Runnable signal)
+    {
+        taskSignal = signal;
+    }
+
+    /** Pass a task on without allocation; false if there is no room. Without a thread for tasks, the caller runs it. */
+    public boolean trySubmit(final Runnable task)
+    {
+        final Runnable signal = taskSignal;
+        if (null == signal)
+        {
+            task.run();
+            return true;
+        }
+        final boolean isTaken = tasks.offer(task);
+        signal.run();
+        return isTaken;
+    }
+
+    public void runTasks()
+    {
+        Runnable task;
+        while (null != (task = tasks.poll()))
+        {
+            task.run();
+        }
     }
 
     public CounterTable counters()

@@ -37,6 +37,8 @@ final class Pass implements PullSource
     boolean insistsOnWindow;
     /** Whether the client is yet to learn that the window is offered or withdrawn. */
     boolean isWindowReplyDue;
+    /** Whether the client has left an offer unanswered since the last review, as it does while it polls rarely. */
+    boolean isOfferDeferred;
     /** Whether it stands in the list of the passes that have pulls. */
     boolean isListed;
 
@@ -65,6 +67,12 @@ final class Pass implements PullSource
     static Pass of(final DeliverySession session)
     {
         return (Pass)session.pass;
+    }
+
+    /** Whether its pulls are handed over to frames, and not to the window. */
+    boolean takesFrames()
+    {
+        return Window.NONE == window || Window.OFFERED == window && isOfferDeferred && !insistsOnWindow;
     }
 
     boolean isEmpty()

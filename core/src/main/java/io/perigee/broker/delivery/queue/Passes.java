@@ -20,7 +20,7 @@ import java.util.function.LongUnaryOperator;
  * <li>A client states what it can read: the frames of a pass, and perhaps the tail window.</li>
  * <li>Periodic reviews find the sessions with a large {@link LogShare}, and offer them the window.</li>
  * <li>A pull without a filter that is near the end of the log is handed over: to the client if that has mapped the
- * window, and otherwise to the {@link PassReader}.</li>
+ * window, and otherwise to the {@link PassReader}. An offer holds that up only until the next review.</li>
  * <li>When the share is no longer large, the window is withdrawn, and the pulls continue by themselves.</li>
  * </ol>
  * A client that insists on the window needs no share, and gets filtered pulls too.
@@ -135,12 +135,23 @@ public final class Passes
         // Only a client in shared memory has the right to read all topics.
         pass.window = mapsWindow && session.link().isSharedMemory() && session.isLocal() ?
             Pass.Window.WELCOME : Pass.Window.NONE;
+        if (Pass.Window.WELCOME == pass.window && pass.share.isLarge())
+        {
+            // The client has left the window, and has had its time to answer.
+            window.offer(pass, true);
+            pass.isOfferDeferred = true;
+        }
     }
 
     /** A client asks for the window, or names the epoch of the one that it has mapped. */
     public void onWindowRequest(final DeliverySession session, final long mappedEpoch, final long nowNs)
     {
-        window.onRequest(open(session, nowNs), mappedEpoch);
+        final Pass pass = open(session, nowNs);
+        window.onRequest(pass, mappedEpoch);
+        if (window.isReadable(pass))
+        {
+            reader.dismissAll(pass, "the client has mapped the window");
+        }
     }
 
     /** The pulls of the session were dropped. */
@@ -216,7 +227,7 @@ public final class Passes
     {
         final boolean isDue = pass.share.isLarge() && cursor.wantsAll &&
             (QueueCursor.NEVER == cursor.joinedNs || nowNs - cursor.joinedNs >= REJOIN_NS);
-        if (Pass.Window.NONE != pass.window)
+        if (!pass.takesFrames())
         {
             return (isDue || pass.insistsOnWindow) && window.isReadable(pass) ? pass.inWindow : null;
         }
@@ -281,6 +292,7 @@ public final class Passes
 
     private void review(final Pass pass, final long logMessageCount)
     {
+        pass.isOfferDeferred = Pass.Window.OFFERED == pass.window;
         count(pass, pass.inWindow);
         count(pass, pass.inFrames);
         if (!pass.share.review(largeShare.applyAsLong(logMessageCount)))

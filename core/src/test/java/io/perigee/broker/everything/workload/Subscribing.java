@@ -19,18 +19,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** A {@link Subscriber} at each broker, alone or as a member of a group. It is sometimes too busy to take messages. */
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * A {@link Subscriber} at each broker, alone or as a member of a group. It is sometimes too busy to take messages, or
+ * polls by a timer for a while.
+ */
 class Subscribing extends Workload
 {
+    private static final int MAX_INTERVAL_MS = 80;
+
     final List<String> topics = new ArrayList<>(List.of(World.ORDERS));
 
     private final Selection selection;
     private final boolean isMember;
     private final Map<String, Reading> readings = new TreeMap<>();
     private final Map<String, ReaderCursor> cursors = new HashMap<>();
+    private RandomGenerator timerRandom;
     private boolean isBusy;
+    /** Between two polls; 0 without a timer. */
+    private long intervalNs;
 
     Subscribing(final World world, final Selection selection, final boolean isMember)
     {
@@ -54,6 +65,7 @@ class Subscribing extends Workload
                 isMember ? checker.group(name, topic, selection) : new Reading(checker, name, topic, selection));
             cursors.put(topic, new ReaderCursor(readings.get(topic), process.name, order()));
         }
+        timerRandom = world.simulation.random(process.name + ".timer");
         final PerigeeClient client = process.connect();
         for (final String broker : nameBrokers())
         {
@@ -63,7 +75,7 @@ class Subscribing extends Workload
             final Subscriber subscriber = subscribe(
                 client, (isMember ? subscription.group(name).commitsDelivered(true) : subscription).listener(events));
             events.subscriber = subscriber;
-            process.poll(() -> subscriber.poll(events, isBusy ? 0 : random.nextInt(1, 16)));
+            process.poll(events::poll);
             process.onExit(subscriber::close);
         }
     }
@@ -72,6 +84,7 @@ class Subscribing extends Workload
     void act()
     {
         isBusy = !world.isHealed && 0 == random.nextInt(isBusy ? 2 : 6);
+        intervalNs = 0 == timerRandom.nextInt(4) ? MILLISECONDS.toNanos(timerRandom.nextInt(1, MAX_INTERVAL_MS)) : 0;
     }
 
     ReaderCursor.Order order()
@@ -93,10 +106,22 @@ class Subscribing extends Workload
     {
         private final String broker;
         private Subscriber subscriber;
+        private long pollNs;
 
         Events(final String broker)
         {
             this.broker = broker;
+        }
+
+        int poll()
+        {
+            final boolean isTimed = 0 != intervalNs && !world.isHealed;
+            if (isTimed && world.simulation.nowNs() - pollNs < intervalNs)
+            {
+                return 0;
+            }
+            pollNs = world.simulation.nowNs();
+            return subscriber.poll(this, isBusy ? 0 : random.nextInt(1, isTimed ? 1_000 : 16));
         }
 
         @Override

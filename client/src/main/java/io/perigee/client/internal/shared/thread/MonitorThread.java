@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon thread that checks the {@link ClientMonitor}s of a process, while it has any. The only other threads of a
- * low-latency client are Aeron's, where a blocked log handler would end all sessions.
+ * The daemon thread that checks the {@link ClientMonitor}s of a process and runs their tasks, while it has any. The
+ * only other threads of a low-latency client are Aeron's, where a blocked log handler would end all sessions.
  */
 final class MonitorThread
 {
-    private static final long INTERVAL_MS = TimeUnit.NANOSECONDS.toMillis(ClientMonitor.CHECK_INTERVAL_NS);
-
     /** The references are weak, so that a client that was never closed can be collected. */
     private final List<WeakReference<ClientMonitor>> monitors = new ArrayList<>();
     private Thread thread;
+    private boolean hasTasks;
 
     synchronized void add(final ClientMonitor monitor)
     {
@@ -26,6 +25,13 @@ final class MonitorThread
             thread = ClientThreads.startDaemon("perigee-monitor", this::run);
         }
         monitors.add(new WeakReference<>(monitor));
+    }
+
+    /** A monitor has a task. */
+    synchronized void wake()
+    {
+        hasTasks = true;
+        notifyAll();
     }
 
     /** After the last monitor, waits for the end of the thread. */
@@ -52,13 +58,16 @@ final class MonitorThread
     private void run()
     {
         final List<ClientMonitor> due = new ArrayList<>();
-        while (awaitCheck(due))
+        long checkNs = System.nanoTime() + ClientMonitor.CHECK_INTERVAL_NS;
+        while (awaitWork(due, checkNs))
         {
+            final boolean isCheckDue = System.nanoTime() - checkNs >= 0;
+            checkNs = isCheckDue ? System.nanoTime() + ClientMonitor.CHECK_INTERVAL_NS : checkNs;
             while (!due.isEmpty())
             {
                 try
                 {
-                    due.remove(due.size() - 1).check();
+                    serve(due.remove(due.size() - 1), isCheckDue);
                 }
                 catch (final RuntimeException | OutOfMemoryError failure)
                 {
@@ -70,20 +79,30 @@ final class MonitorThread
         }
     }
 
+    private static void serve(final ClientMonitor monitor, final boolean isCheckDue)
+    {
+        monitor.runTasks();
+        if (isCheckDue)
+        {
+            monitor.check();
+        }
+    }
+
     /** Returns false if the calling thread must end. */
-    private synchronized boolean awaitCheck(final List<ClientMonitor> due)
+    private synchronized boolean awaitWork(final List<ClientMonitor> due, final long checkNs)
     {
         try
         {
-            if (Thread.currentThread() == thread)
+            if (Thread.currentThread() == thread && !hasTasks)
             {
-                wait(INTERVAL_MS);
+                TimeUnit.NANOSECONDS.timedWait(this, checkNs - System.nanoTime());
             }
         }
         catch (final InterruptedException ignored)
         {
             // Only the close of the last client ends the thread.
         }
+        hasTasks &= Thread.currentThread() != thread;
         for (int i = 0; i < monitors.size(); i++)
         {
             final ClientMonitor monitor = monitors.get(i).get();

@@ -6,6 +6,7 @@ import io.perigee.platform.host.CpuBudget;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -122,6 +123,8 @@ final class SystemRuntime implements ClientRuntime
     public Runnable startMonitor(final NanoClock clock, final ClientMonitor monitor)
     {
         monitorThread.add(monitor);
+        // A client with another clock is stepped by its owner, and must not depend on the timing of a thread.
+        monitor.taskSignal(SystemNanoClock.INSTANCE == clock ? monitorThread::wake : null);
         return () -> monitorThread.remove(monitor);
     }
 

@@ -23,7 +23,7 @@ public final class DirectPulls
     private final SubscriberProxy requests;
     private final int creditBytes;
     /** Pulls that have ended leave it at the next report. */
-    private final ArrayList<QueueSubscription> queues = new ArrayList<>();
+    private final ArrayList<QueueSubscription> queues = new ArrayList<>(0);
     private boolean isReturnDue;
     private long nextReportNs;
 
@@ -31,6 +31,12 @@ public final class DirectPulls
     {
         this.requests = requests;
         this.creditBytes = creditBytes;
+    }
+
+    /** Make room before the first pull is handed over. */
+    void reserve(final int queueCount)
+    {
+        queues.ensureCapacity(queueCount);
     }
 
     boolean isEmpty()

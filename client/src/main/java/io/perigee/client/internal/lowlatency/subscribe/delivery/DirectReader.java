@@ -1,11 +1,15 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.LeaseRows;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -16,6 +20,10 @@ import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.ArrayListUtil;
+
+import java.util.List;
+import java.util.Objects;
 
 /**
  * Reads the pulls that the broker has handed over to a <i>pass</i>, which walks the log once for all of them.
@@ -29,6 +37,12 @@ import org.agrona.DirectBuffer;
  */
 public final class DirectReader
 {
+    static
+    {
+        // Loading a class allocates tens of kilobytes, which must not happen in the poll that starts a pass.
+        Objects.requireNonNull(List.of(BatchLayout.class, LeaseRows.class, RecordType.class, ArrayListUtil.class));
+    }
+
     private final QueueStream delivery;
     private final BrokerSession session;
     private final SubscriberTopics topics;
@@ -42,10 +56,12 @@ public final class DirectReader
     private final PassMarkDecoder markDecoder = new PassMarkDecoder();
     /** Whether frames have used up the last poll. */
     private boolean isStarved;
-    private boolean hasReadMark;
+    /** Of the last poll of the session. */
+    private int markCount;
     private long nowNs;
 
     DirectReader(
+        final ClientContext context,
         final QueueStream delivery,
         final Subscription subscription,
         final SubscriberTopics topics,
@@ -55,8 +71,8 @@ public final class DirectReader
         this.session = delivery.session();
         this.topics = topics;
         this.pulls = delivery.pulls().direct();
-        this.window = new DirectWindow(session, subscription);
-        this.windowPass = new WindowPass(delivery, topics, membership, window);
+        this.window = new DirectWindow(context, session, subscription);
+        this.windowPass = new WindowPass(delivery, topics, membership, window, context.nanoClock());
         this.framePass = new FramePass(delivery, topics);
     }
 
@@ -85,9 +101,9 @@ public final class DirectReader
     }
 
     /** A session starts. */
-    void begin(final boolean isSameHost)
+    void begin(final boolean isSameHost, final long startNs)
     {
-        window.begin(isSameHost);
+        window.begin(isSameHost, startNs);
     }
 
     static boolean takes(final int templateId)
@@ -109,6 +125,8 @@ public final class DirectReader
         }
         else
         {
+            // The broker could send the unread messages only for the next poll.
+            windowPass.read();
             windowPass.stop();
             window.onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
@@ -129,14 +147,12 @@ public final class DirectReader
     void poll(final long newNowNs, final int frameLimit)
     {
         nowNs = newNowNs;
+        window.onPoll(nowNs);
         if (isStarved)
         {
             windowPass.read();
         }
-        // Marks pile up between rare polls, and must not hold up the frames behind them.
-        final int limit = hasReadMark ? QueueStream.MAX_FRAME_LIMIT : frameLimit;
-        hasReadMark = false;
-        session.poll(nowNs, limit);
+        pollFrames(frameLimit);
         // A queue that catches up by frames and the window take turns.
         isStarved = !isStarved && delivery.invoker().delivered() > 0 && !delivery.takesMessages();
         windowPass.read();
@@ -147,6 +163,12 @@ public final class DirectReader
         }
     }
 
+    /** The current frame must be the last one of this poll. */
+    void onLastFrame()
+    {
+        markCount = 0;
+    }
+
     /** The session ends. */
     void close()
     {
@@ -154,6 +176,21 @@ public final class DirectReader
         windowPass.stop();
         framePass.close();
         window.close();
+    }
+
+    /** Marks pile up between rare polls, and must not hold up the frames behind them. So they do not count. */
+    private void pollFrames(final int frameLimit)
+    {
+        int room = frameLimit;
+        int frameCount;
+        do
+        {
+            markCount = 0;
+            frameCount = session.poll(nowNs, room);
+            room -= frameCount - markCount;
+        }
+        while (frameCount > 1 && markCount > 0 && room > 0 &&
+            (delivery.takesMessages() || 0 == delivery.invoker().delivered()));
     }
 
     private void onStart(final DirectStartDecoder start)
@@ -181,7 +218,7 @@ public final class DirectReader
 
     private void onMark(final PassMarkDecoder mark)
     {
-        hasReadMark = true;
+        markCount++;
         if (PassFrames.NO_POSITION != mark.samplePosition())
         {
             windowPass.onSample(mark.samplePosition(), mark.sentNs());

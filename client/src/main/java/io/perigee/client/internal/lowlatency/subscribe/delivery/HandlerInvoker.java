@@ -70,6 +70,11 @@ public final class HandlerInvoker
         deadlineNs = timeNs;
     }
 
+    boolean isPastDeadline(final long nowNs)
+    {
+        return nowNs - deadlineNs >= 0;
+    }
+
     void beginPoll(final MessageHandler messageHandler, final int messageLimit)
     {
         handler = messageHandler;
@@ -376,7 +381,6 @@ public final class HandlerInvoker
 
     private boolean isLate()
     {
-        return delivered > 0 && (timesEachCall || BitUtil.isPowerOfTwo(delivered)) &&
-            clock.nanoTime() - deadlineNs >= 0;
+        return delivered > 0 && (timesEachCall || BitUtil.isPowerOfTwo(delivered)) && isPastDeadline(clock.nanoTime());
     }
 }

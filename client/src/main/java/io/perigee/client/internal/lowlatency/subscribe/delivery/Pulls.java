@@ -81,6 +81,7 @@ public final class Pulls
     public void start(final QueueSubscription[] newQueues)
     {
         queues = newQueues;
+        direct.reserve(newQueues.length);
         interrupted.clear();
         areAllPulled = false;
         isRequestDue = true;

@@ -35,8 +35,7 @@ import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
  */
 public final class QueueStream extends PullStream<QueueSubscription>
 {
-    static final int MAX_FRAME_LIMIT = 1024;
-
+    private static final int MAX_FRAME_LIMIT = 1024;
     private static final int MIN_FRAME_LIMIT = 16;
     /** The most keys and properties that a record can hold: the broker may have had a higher limit than today. */
     private static final int MAX_ATTRIBUTES_LENGTH = 2 * RecordLayout.U16_MAX;
@@ -79,7 +78,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new QueueStream(this));
-        this.direct = new DirectReader(this, subscription, topics, membership);
+        this.direct = new DirectReader(context, this, subscription, topics, membership);
         Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
             .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
         Stream.of(topics.topics()).filter((topic) -> topic.readsLastValues() && null != subscription.heldKeys())
@@ -106,7 +105,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         super.connect(broker, nowNs);
         if (null != direct)
         {
-            direct.begin(context.transport().mayShareClock(broker.address()));
+            direct.begin(context.transport().mayShareClock(broker.address()), nowNs);
         }
         slave.begin(broker, nowNs);
     }
@@ -287,6 +286,10 @@ public final class QueueStream extends PullStream<QueueSubscription>
         }
         subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
         // So that the caller of the poll can see the state at the end of the snapshot.
+        if (null != direct)
+        {
+            direct.onLastFrame();
+        }
         return FrameAction.BREAK;
     }
 

@@ -8,6 +8,7 @@ import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.LeaseRows;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -18,19 +19,20 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 final class WindowPass extends PassRecords
 {
-    /** Bounds a poll while the log has records of other queues only. */
-    private static final int MAX_POLL_LENGTH = 256 * 1024;
-    /** After so many of these polls in a row, a pull is the faster way to the next message. */
-    private static final int MAX_EMPTY_POLLS = 16;
+    /** A poll checks its bounds after each stretch of the log that has this length. */
+    private static final int STRETCH_LENGTH = 256 * 1024;
+    /** After so many stretches in a row without a message, a pull is faster, unless the next poll is far away. */
+    private static final int MAX_EMPTY_STRETCHES = 16;
     private static final long NO_SAMPLE = Long.MAX_VALUE;
 
     private final SubscriberTopics topics;
     private final GroupMembership membership;
     private final DirectWindow window;
     private final DirectPulls pulls;
+    private final NanoClock clock;
     /** False while all pulls are returned: the next one restarts the scan. */
     private boolean hasPosition;
-    private int emptyPolls;
+    private int emptyStretches;
     private long messageCount;
     /** The next message whose latency is sampled, and when the broker has shown it. */
     private long samplePosition = NO_SAMPLE;
@@ -40,12 +42,14 @@ final class WindowPass extends PassRecords
         final QueueStream delivery,
         final SubscriberTopics topics,
         final GroupMembership membership,
-        final DirectWindow window)
+        final DirectWindow window,
+        final NanoClock clock)
     {
         super(delivery, topics, DirectPull.State.READING);
         this.topics = topics;
         this.membership = membership;
         this.window = window;
+        this.clock = clock;
         this.pulls = delivery.pulls().direct();
     }
 
@@ -70,8 +74,9 @@ final class WindowPass extends PassRecords
         pulls.add(queue, nowNs);
         if (null == reader)
         {
-            // The broker had not learnt yet that the window is no longer mapped.
+            // The broker had not learnt yet that the window is not read.
             pulls.giveBack(queue);
+            window.leave();
         }
     }
 
@@ -85,20 +90,30 @@ final class WindowPass extends PassRecords
         }
     }
 
-    /** Hand out messages, as far as the poll allows. */
+    /**
+     * Hand out messages up to the limit of the poll. Like its pulls, a subscriber gets all that has arrived since the
+     * last poll, whatever lies between its messages. The poll ends where the log has ended, or at its deadline.
+     */
     void read()
     {
         if (!hasPosition || pulls.isEmpty() || !delivery.session().isOpen() || !delivery.takesMessages())
         {
             return;
         }
-        final long countBefore = messageCount;
-        final boolean isBounded = read(window.reader());
-        emptyPolls = isBounded && countBefore == messageCount ? emptyPolls + 1 : 0;
-        if (MAX_EMPTY_POLLS == emptyPolls)
+        final WindowReader reader = window.reader();
+        long endPosition = Long.MAX_VALUE;
+        while (readStretch(reader))
         {
-            emptyPolls = 0;
-            stop();
+            endPosition = Math.min(endPosition, reader.visiblePosition());
+            if (reader.position() >= endPosition || !delivery.takesMessages() || !pulls.isReading() ||
+                invoker.isPastDeadline(clock.nanoTime()))
+            {
+                break;
+            }
+        }
+        if (!hasPosition && window.isPolledRarely())
+        {
+            window.leave();
         }
     }
 
@@ -135,10 +150,24 @@ final class WindowPass extends PassRecords
         stop();
     }
 
-    /** Returns whether it has passed as much of the log as a poll may. */
+    /** Returns whether the pass can go on. */
+    private boolean readStretch(final WindowReader reader)
+    {
+        final long countBefore = messageCount;
+        final boolean isWhole = read(reader);
+        emptyStretches = isWhole && countBefore == messageCount && !window.isPolledRarely() ? emptyStretches + 1 : 0;
+        if (MAX_EMPTY_STRETCHES == emptyStretches)
+        {
+            emptyStretches = 0;
+            return stop();
+        }
+        return isWhole;
+    }
+
+    /** Returns whether it has passed a whole stretch. */
     private boolean read(final WindowReader reader)
     {
-        final long endPosition = reader.position() + MAX_POLL_LENGTH;
+        final long endPosition = reader.position() + STRETCH_LENGTH;
         while (reader.position() < endPosition)
         {
             final int record = reader.record();

@@ -103,6 +103,21 @@ final class WindowReader
         return position;
     }
 
+    /** The end of the visible records; 0 if they are lost. */
+    long visiblePosition()
+    {
+        try
+        {
+            final long visiblePosition = window.getLongAcquire(length + WindowLayout.VISIBLE_OFFSET);
+            return hasEpoch() ? visiblePosition : 0;
+        }
+        catch (final InternalError ignore)
+        {
+            onFault();
+            return 0;
+        }
+    }
+
     /** Holds the current record. Other readers see the same bytes, except after {@link #whole}. */
     UnsafeBuffer buffer()
     {

@@ -39,6 +39,7 @@ public final class SubscriberProxy extends RequestProxy
     private final PullWatchEncoder pullWatchEncoder = new PullWatchEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
+    private final PassRequestEncoder passRequestEncoder = new PassRequestEncoder();
     private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
     private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
 
@@ -224,7 +225,7 @@ public final class SubscriberProxy extends RequestProxy
 
     public long passRequest(final boolean mapsWindow)
     {
-        return write(new PassRequestEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+        return write(passRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .mapsWindow(mapsWindow ? 1 : 0).encodedLength());
     }
 
