@@ -49,6 +49,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private final NanoClock clock;
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
+    private final AtomicCounter naksSent;
     /** Null until an extension arrives. */
     private ByteBuffer extensionDatagram;
     private UdpOptions options = UdpOptions.OFF;
@@ -71,7 +72,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
         bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
         clock = context.receiverCachedNanoClock();
-        final AtomicCounter naksSent = context.systemCounters().get(SystemCounterDescriptor.NAK_MESSAGES_SENT);
+        naksSent = context.systemCounters().get(SystemCounterDescriptor.NAK_MESSAGES_SENT);
         gaps = new GapWatch((nak, source) ->
         {
             naksSent.incrementOrdered();
@@ -278,6 +279,10 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         if (gaps.mayRequest(sessionId, streamId, termId, termOffset, clock.nanoTime()))
         {
             super.sendNakMessage(sources, sessionId, streamId, termId, termOffset, length);
+        }
+        else
+        {
+            naksSent.decrementOrdered(); // Aeron counts each call.
         }
     }
 

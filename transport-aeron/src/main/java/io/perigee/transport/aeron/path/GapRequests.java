@@ -61,9 +61,15 @@ final class GapRequests
     {
         final Lateness lateness = latenessBySource.get(source);
         final long dueNs = nowNs + (null == lateness ? 0 : lateness.waitNs(nowNs));
-        final long termEnd = start | Integer.MAX_VALUE;
-        add(stream, start, Math.min(end, termEnd), source, nowNs, dueNs).isWaiting(END_OF_TERM != end);
-        requestDue(nowNs);
+        if (END_OF_TERM != end)
+        {
+            add(stream, start, end, source, nowNs, dueNs).isWaiting(true);
+            requestDue(nowNs);
+        }
+        else if (dueNs != nowNs)
+        {
+            add(stream, start, start | Integer.MAX_VALUE, source, nowNs, dueNs);
+        }
     }
 
     /** The bytes between two places have arrived after later ones. */
@@ -83,7 +89,7 @@ final class GapRequests
                 lateness.onOvertaken(nowNs - gap.seenNs, nowNs);
             }
             final long filledEnd = Math.min(end, gap.end);
-            fill(gap, place, filledEnd);
+            fill(gap, place, filledEnd, nowNs);
             place = filledEnd;
         }
     }
@@ -126,7 +132,7 @@ final class GapRequests
     /** The recent gap that has included a place; null if there is none. */
     private Gap find(final long stream, final long place, final long nowNs)
     {
-        // The second part of a divided gap is newer in the ring than its time says.
+        // The second part of a divided gap is newer in the ring than its time says, by up to the longest lateness.
         for (long i = count - 1; i >= Math.max(0, count - CAPACITY) && nowNs - at(i).seenNs <= 2 * Lateness.MAX_NS; i--)
         {
             final Gap gap = at(i);
@@ -138,7 +144,7 @@ final class GapRequests
         return null;
     }
 
-    private void fill(final Gap gap, final long start, final long end)
+    private void fill(final Gap gap, final long start, final long end, final long nowNs)
     {
         if (start <= gap.missingStart)
         {
@@ -148,7 +154,7 @@ final class GapRequests
         {
             gap.missingEnd = Math.min(gap.missingEnd, start);
         }
-        else
+        else if (nowNs - gap.seenNs <= Lateness.MAX_NS)
         {
             final long oldEnd = gap.end;
             final long missingEnd = gap.missingEnd;

@@ -48,7 +48,7 @@ public final class GapWatch
     {
         final long known = expected.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         final long knownLength = known - Hashing.compoundKey(header.termId(), header.termOffset());
-        return UNKNOWN != known && knownLength > 0 && knownLength != length;
+        return UNKNOWN != known && knownLength > 0 && (knownLength != length || Resent.isMarked(header));
     }
 
     public void onProbe(final RttMeasurementFlyweight probe, final int length, final InetSocketAddress source)

@@ -229,14 +229,17 @@ final class Path
         socket.send(socket.probes().ofWindow(stream, window.sentBytes(), nowNs, figures), receiver);
     }
 
+    /** A segment is never fragmented. A short one shows whether the path takes segments at all, as IPsec does not. */
     private void search(final SendStream stream)
     {
+        final boolean usesSegments = mtu.risksFragments(mtu.wantedLength()) &&
+            socket.trySendAsSegment(socket.probes().ofSearch(stream, PathMtu.MIN_LENGTH, figures), receiver);
         for (int length = mtu.wantedLength(); length > mtu.length(); length = PathMtu.usualLengthBelow(length))
         {
             final ByteBuffer probe = socket.probes().ofSearch(stream, length, figures);
-            if (mtu.risksFragments(length))
+            if (usesSegments && mtu.risksFragments(length))
             {
-                socket.sendUnfragmented(probe, receiver);
+                socket.trySendAsSegment(probe, receiver);
             }
             else
             {

@@ -97,17 +97,9 @@ public final class SendPaths
         return sink.send(datagram, receiver);
     }
 
-    /** Without segmentation, nothing keeps the kernel from fragmenting the datagram. */
-    void sendUnfragmented(final ByteBuffer datagram, final InetSocketAddress receiver)
+    boolean trySendAsSegment(final ByteBuffer datagram, final InetSocketAddress receiver)
     {
-        if (null == segmenter)
-        {
-            sink.send(datagram, receiver);
-        }
-        else
-        {
-            segmenter.sendUnfragmented(datagram, receiver);
-        }
+        return null != segmenter && segmenter.trySendAsSegment(datagram, receiver);
     }
 
     void onNarrow(final InetSocketAddress receiver, final int datagramLength)

@@ -45,10 +45,10 @@ public final class Segmenter
         return socket.send(pad(term, borders, first, end, segmentLength), segmentLength, receiver);
     }
 
-    /** Send one datagram as a segment, which the kernel refuses if it needs IP fragments. */
-    public void sendUnfragmented(final ByteBuffer datagram, final InetSocketAddress receiver)
+    /** Send one datagram as a segment. Returns false if the kernel refuses that, as it does instead of fragmenting. */
+    public boolean trySendAsSegment(final ByteBuffer datagram, final InetSocketAddress receiver)
     {
-        socket.send(datagram, datagram.remaining(), receiver);
+        return SegmentSink.REFUSED != socket.send(datagram, datagram.remaining(), receiver);
     }
 
     private ByteBuffer pad(

@@ -89,8 +89,8 @@ class PathMtuTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1472, 1408", "4472, 2816"})
-    void shouldNotTakeFragmentsForJumboFrames(final int routeLength, final int usedLength)
+    @CsvSource({"1472, 1408", "4472, 2816", "0, 7040"})
+    void shouldNotTakeFragmentsForJumboFramesWhereSegmentsShowThem(final int routeLength, final int usedLength)
     {
         link.datagramLength = 8972;
         final VirtualSender sender = new VirtualSender(link, 1, JUMBO_LENGTH);

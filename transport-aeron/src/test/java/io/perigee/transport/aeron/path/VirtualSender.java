@@ -42,7 +42,7 @@ final class VirtualSender
     boolean joinsPieces = true;
     /** Whether the socket takes datagrams. */
     boolean hasRoom = true;
-    /** The kernel fragments longer datagrams, and the link carries those as one. */
+    /** The kernel refuses longer segments. It fragments such datagrams, which the link carries as one. */
     int routeLength = Integer.MAX_VALUE;
     /** Of the most bytes in one call. */
     int longestCallLength;
