@@ -274,7 +274,14 @@ public interface Admin extends AutoCloseable
      * that contain the given text. Only the first matches are returned.
      */
     @Internal
-    RecordList listDelayed(String topic, String keyPart, long fromTimestampMs);
+    default RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
+    {
+        return listDelayed(topic, keyPart, fromTimestampMs, 0);
+    }
+
+    /** The same without the messages that are due at the given time and were stored before the given log position. */
+    @Internal
+    RecordList listDelayed(String topic, String keyPart, long fromTimestampMs, long fromPosition);
 
     /**
      * Delete a topic with its messages and the offsets of all groups. A topic that is recreated under the same name

@@ -77,7 +77,8 @@ final class Features
         loader = new RecordLoader(ctx, log);
         timerLoader = new TimerLoader(ctx, log, tables.timers);
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES), tables.topics,
-            (topicId, fromMs) -> new WaitingTimers(tables.timers, timerLoader, topicId, fromMs), ctx.signals());
+            (topicId, fromMs, position) -> new WaitingTimers(tables.timers, timerLoader, topicId, fromMs, position),
+            ctx.signals());
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups = new GroupCoordinator(
             ctx, writer, tables.groups, tables::waiting, tables.placements::hasLostBroker, uncommitted, log.logId());

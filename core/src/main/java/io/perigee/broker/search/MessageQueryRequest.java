@@ -109,7 +109,7 @@ final class MessageQueryRequest extends Request
         search.records = new FoundRecords();
         if (RecordSearch.DELAYED == search.kind)
         {
-            search.delayed = new DelayedScan(timers.open(topicId, search.beginTimestampMs), search);
+            search.delayed = new DelayedScan(timers.open(topicId, search.beginTimestampMs, search.position), search);
         }
         return true;
     }

@@ -37,18 +37,22 @@ public final class WaitingTimers implements AutoCloseable
     /** Starts passes, for the sequencer. */
     public interface Source
     {
-        WaitingTimers open(int topicId, long fromMs);
+        WaitingTimers open(int topicId, long fromMs, long fromPosition);
     }
 
-    /** @param fromMs earliest due time, by the wall clock. */
-    public WaitingTimers(final TimerTable table, final TimerLoader loader, final int topicId, final long fromMs)
+    /**
+     * @param fromMs       earliest due time, by the wall clock.
+     * @param fromPosition of the first message among those of that time.
+     */
+    public WaitingTimers(
+        final TimerTable table, final TimerLoader loader, final int topicId, final long fromMs, final long fromPosition)
     {
         this.topicId = topicId;
         scanner = loader.scanner;
         load = loader.listing;
         isEmpty = 0 == table.count(topicId);
         clockOffsetMs = table.clockOffsetMs;
-        key.setBefore(Math.max(0, Math.min(fromMs, Long.MAX_VALUE / 2)) + clockOffsetMs);
+        key.setAfter(Math.max(0, Math.min(fromMs, Long.MAX_VALUE / 2)) + clockOffsetMs, Math.max(0, fromPosition) - 1);
         if (key.isBefore(table.cursor))
         {
             key.set(table.cursor);

@@ -179,7 +179,7 @@ public final class DefaultAdmin implements Admin
     public StoredMessage lastValue(final String topic, final String key)
     {
         checkWhole(topic);
-        final List<RecordList.Row> rows = searches.records(calls, RecordSearch.LAST_VALUE, topic, key, 0).rows();
+        final List<RecordList.Row> rows = searches.records(calls, RecordSearch.LAST_VALUE, topic, key, 0, 0).rows();
         return rows.isEmpty() ? null : rows.get(0).message();
     }
 
@@ -187,14 +187,15 @@ public final class DefaultAdmin implements Admin
     public RecordList listLastValues(final String topic, final String keyPart)
     {
         checkWhole(topic);
-        return searches.records(calls, RecordSearch.LAST_VALUES, topic, keyPart, 0);
+        return searches.records(calls, RecordSearch.LAST_VALUES, topic, keyPart, 0, 0);
     }
 
     @Override
-    public RecordList listDelayed(final String topic, final String keyPart, final long fromTimestampMs)
+    public RecordList listDelayed(
+        final String topic, final String keyPart, final long fromTimestampMs, final long fromPosition)
     {
         checkWhole(topic);
-        return searches.records(calls, RecordSearch.DELAYED, topic, keyPart, fromTimestampMs);
+        return searches.records(calls, RecordSearch.DELAYED, topic, keyPart, fromTimestampMs, fromPosition);
     }
 
     @Override

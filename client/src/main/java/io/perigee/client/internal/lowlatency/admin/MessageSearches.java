@@ -77,10 +77,15 @@ final class MessageSearches
     }
 
     RecordList records(
-        final BlockingCalls calls, final int kind, final String topic, final String key, final long fromTimestampMs)
+        final BlockingCalls calls,
+        final int kind,
+        final String topic,
+        final String key,
+        final long fromTimestampMs,
+        final long fromPosition)
     {
-        final Call<RecordList> search = RecordCalls.search(
-            kind, topic, key, fromTimestampMs, (record) -> new StoredMessage(topic, calls.connection.broker(), record));
+        final Call<RecordList> search = RecordCalls.search(kind, topic, key, fromTimestampMs, fromPosition,
+            (record) -> new StoredMessage(topic, calls.connection.broker(), record));
         return admit(calls, () -> calls.get(search, topic, calls.connection.needs(Right.READ, topic)));
     }
 

@@ -35,6 +35,7 @@ public final class RecordCalls
         final String topic,
         final String key,
         final long fromTimestampMs,
+        final long fromPosition,
         final Function<RecordView, StoredMessage> copier)
     {
         if (RecordSearch.LAST_VALUE == kind)
@@ -48,7 +49,7 @@ public final class RecordCalls
         }
 
         return TopicCalls.describe(topic).then((info) -> Call.reading(
-            (out) -> out.search(kind, info.topicId(), 0, key, fromTimestampMs, 0, 0, 0),
+            (out) -> out.search(kind, info.topicId(), 0, key, fromTimestampMs, 0, fromPosition, 0),
             (answer) -> new RecordCalls(copier).collect(answer)));
     }
 

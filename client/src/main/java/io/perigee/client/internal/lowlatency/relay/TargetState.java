@@ -50,7 +50,7 @@ record TargetState(
     private static Call<RecordView> value(final String topic, final String key, final Connection target)
     {
         final Function<RecordView, StoredMessage> copier = (it) -> new StoredMessage(topic, target.broker(), it);
-        return RecordCalls.search(RecordSearch.LAST_VALUE, topic, key, 0, copier)
+        return RecordCalls.search(RecordSearch.LAST_VALUE, topic, key, 0, 0, copier)
             .recover(ErrorCode.LAST_VALUES_NOT_KEPT, new RecordList(List.of(), 0, 0))
             .map((found) -> found.rows().isEmpty() ? null : found.rows().get(0).message().record());
     }
