@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Rejects requests that another web site has caused in the operator's browser, and the changes of a read-only
@@ -16,12 +18,15 @@ import java.util.Set;
  */
 final class AccessRules
 {
+    private static final Pattern ORIGIN = Pattern.compile("https?://(?<host>(?<name>.+?)(:\\d+)?)");
+
+    private final String bindHost;
     private final Set<String> hostNames = new HashSet<>();
     private final boolean areWritesAllowed;
 
     AccessRules(final String bindHost, final List<String> furtherNames, final boolean areWritesAllowed)
     {
-        hostNames.add(bindHost.toLowerCase(Locale.ROOT));
+        this.bindHost = bindHost;
         furtherNames.forEach((name) -> hostNames.add(name.toLowerCase(Locale.ROOT)));
         this.areWritesAllowed = areWritesAllowed;
     }
@@ -29,23 +34,24 @@ final class AccessRules
     void checkHost(final Headers request)
     {
         final String name = HttpListener.hostName(request);
-        if (!hostNames.contains(name) && !HttpListener.isDirect(name))
+        if (!bindHost.equalsIgnoreCase(name) && !hostNames.contains(name) && !HttpListener.isDirect(name))
         {
             throw denied("the console does not answer to the host name '" + name + "'",
                 "Use its IP address, or start it with --host NAME.");
         }
     }
 
-    /** Browsers name the origin of a request, and pages cannot change that. Other programs name none. */
+    /**
+     * Browsers name the origin of a request, and pages cannot change that. Other programs name none. Only with HTTPS
+     * or localhost do browsers also report whether it is the page's own, which holds whatever Host a proxy sends.
+     */
     void checkOrigin(final Headers request)
     {
-        final String origin = request.getFirst("Origin");
         final String site = request.getFirst("Sec-Fetch-Site");
-        final boolean isOwnOrigin = null == origin ||
-            origin.equalsIgnoreCase("http://" + host(request)) || origin.equalsIgnoreCase("https://" + host(request));
-        if (!isOwnOrigin || null != site && !"same-origin".equals(site) && !"none".equals(site))
+        if (!"same-origin".equals(site) && (null != site && !"none".equals(site) || !hasOwnOrigin(request)))
         {
-            throw denied("the request comes from another site", "Open the console itself.");
+            throw denied("the request comes from another site", "Open the console itself. If a proxy changes the " +
+                "Host header, start the console with --host NAME, the name in the browser's address.");
         }
     }
 
@@ -62,11 +68,17 @@ final class AccessRules
         return areWritesAllowed;
     }
 
-    private static String host(final Headers request)
+    private boolean hasOwnOrigin(final Headers request)
     {
-        final String host = request.getFirst("Host");
+        final String origin = request.getFirst("Origin");
+        if (null == origin)
+        {
+            return true;
+        }
 
-        return null == host ? "" : host.toLowerCase(Locale.ROOT);
+        final Matcher parts = ORIGIN.matcher(origin.toLowerCase(Locale.ROOT));
+        return parts.matches() &&
+            (parts.group("host").equalsIgnoreCase(request.getFirst("Host")) || hostNames.contains(parts.group("name")));
     }
 
     private static CommandException denied(final String sentence, final String hint)

@@ -36,7 +36,8 @@ final class Logins
     {
         this.token = token;
         this.cookiePrefix = (isHttps ? "__Host-" : "") + "perigee-" + port + "=";
-        this.cookieAttributes = "; Path=/" + (isHttps ? "; Secure" : "") + "; HttpOnly; SameSite=Strict";
+        // Without a path, the cookie has that of the request, with the prefix of a proxy. __Host- needs the root.
+        this.cookieAttributes = (isHttps ? "; Path=/; Secure" : "") + "; HttpOnly; SameSite=Strict";
         this.clock = clock;
     }
 
