@@ -20,7 +20,7 @@ import java.util.Map;
  * @param storage  of each replica that has reported it, by its id.
  * @param faults   one line for each replica that is silent or not in sync.
  * @param content  as of the last answer.
- * @param isStale  whether the last request for the content has failed.
+ * @param isStale  whether the last request for the content has failed, or is overdue.
  */
 record BrokerSample(
     String name,
@@ -30,6 +30,11 @@ record BrokerSample(
     Content content,
     boolean isStale)
 {
+    BrokerSample staleFor(final List<String> reasons)
+    {
+        return new BrokerSample(name, replicas, storage, reasons, content, true);
+    }
+
     /**
      * A topic at this broker.
      *

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Samples one broker and its replicas each second, over sessions that stay open. It has a thread of its own, so that a
@@ -32,6 +33,8 @@ final class BrokerSampler implements Agent
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    /** The timeouts of several replicas add up, so a sample is old before the next one reports their silence. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(3);
     /** Reading many topics and groups takes at most a fifth of the time. */
     private static final int PAUSE_FACTOR = 4;
     private static final int SHOWN_WAITS = 5;
@@ -43,6 +46,8 @@ final class BrokerSampler implements Agent
     private final SettledLags lags = new SettledLags();
     private volatile List<BrokerInfo> registered;
     private volatile BrokerSample sample;
+    private volatile long sampledNs;
+    private volatile long changedMs;
     private BrokerSample.Content content = BrokerSample.Content.NONE;
     private List<WaitingQueue> waits = List.of();
     private long sampleDueNs = System.nanoTime();
@@ -64,9 +69,19 @@ final class BrokerSampler implements Agent
         registered = replicas;
     }
 
+    /** Have the next sample read the topics and groups, also if they are many. Any thread. */
+    void onChange(final long nowMs)
+    {
+        changedMs = nowMs;
+    }
+
+    /** Any thread. */
     BrokerSample sample()
     {
-        return sample;
+        final BrokerSample last = sample;
+        return last.isStale() || System.nanoTime() - sampledNs < MAX_AGE.toNanos() ? last : last.staleFor(
+            Stream.concat(Stream.of(name + ": no new figures for " + MAX_AGE.toSeconds() + " s"),
+                last.faults().stream()).toList());
     }
 
     LatencyHistory latency()
@@ -82,7 +97,9 @@ final class BrokerSampler implements Agent
         if (nowNs - sampleDueNs >= 0)
         {
             sampleDueNs = nowNs - sampleDueNs > INTERVAL_NS ? nowNs + INTERVAL_NS : sampleDueNs + INTERVAL_NS;
-            sample = read(registered);
+            final BrokerSample next = read(registered);
+            sampledNs = System.nanoTime();
+            sample = next;
         }
 
         return 0;
@@ -91,8 +108,7 @@ final class BrokerSampler implements Agent
     /** An error that is not the silence of a replica. Called by the thread of this sampler. */
     void onError(final Throwable error)
     {
-        sample = new BrokerSample(name, sample.replicas(), sample.storage(),
-            List.of(name + ": " + Failures.translate(error).getMessage()), content, true);
+        sample = sample.staleFor(List.of(name + ": " + Failures.translate(error).getMessage()));
         onClose();
     }
 
@@ -179,7 +195,7 @@ final class BrokerSampler implements Agent
             latency.add(System.currentTimeMillis(), source.replicaId(), admin.stageLatencies());
             waits = admin.listWaitingQueues();
             final long startNs = System.nanoTime();
-            if (startNs - contentDueNs >= 0)
+            if (startNs - contentDueNs >= 0 || content.asOfMs() <= changedMs)
             {
                 content = BrokerSample.Content.read(admin, content, lags);
                 final long endNs = System.nanoTime();

@@ -108,6 +108,7 @@ final class ClusterSample
 
         return json.field("asOfMs", 0 == asOfMs ? null : asOfMs).field("current", isCurrent()).field("faults", faults)
             .field("brokers", brokers.stream().map(BrokerSample::name).toList())
+            .field("silent", brokers.stream().filter(BrokerSample::isStale).map(BrokerSample::name).toList())
             .field("topics", brokers.stream().flatMap((broker) -> broker.content().topics().keySet().stream())
                 .distinct().count())
             .field("groups", groups.size())

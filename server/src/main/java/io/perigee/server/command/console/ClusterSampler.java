@@ -18,12 +18,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Keeps a sampler for each registered broker, and combines their samples into a snapshot each second. A broker that is
+ * Keeps a sampler for each registered broker, and adds their samples to the history each second. A broker that is
  * away keeps its last topics and groups, so that sums do not fall.
  */
 final class ClusterSampler implements Agent, AutoCloseable
@@ -31,6 +33,8 @@ final class ClusterSampler implements Agent, AutoCloseable
     private static final long PAUSE_MS = 1_000;
     /** Shorter than the keep-alive interval of a session. */
     private static final long BROKER_PAUSE_MS = 100;
+    private static final long NEW_SAMPLE_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long NEW_SAMPLE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long TREND_MS = 10_000;
     private static final List<String> TOTALS = List.of("inPerSecond", "outPerSecond", "lag");
 
@@ -41,7 +45,7 @@ final class ClusterSampler implements Agent, AutoCloseable
     private final History totals = new History();
     private final History lags = new History();
     private final AgentRunner runner;
-    private volatile ClusterSample snapshot;
+    private volatile List<String> routeFaults;
 
     /** Starts its threads, or throws if there is no broker. */
     ClusterSampler(final PerigeeClient client)
@@ -54,9 +58,29 @@ final class ClusterSampler implements Agent, AutoCloseable
         AgentRunner.startOnThread(runner);
     }
 
+    /** Made by the caller's thread, because the thread of this sampler can wait for a NameServer for seconds. */
     ClusterSample snapshot()
     {
-        return snapshot;
+        final long nowMs = System.currentTimeMillis();
+        final Map<String, BrokerSample> brokers = new TreeMap<>();
+        samplers.forEach((name, sampler) -> brokers.put(name, sampler.sample()));
+        brokers.putAll(away);
+
+        return new ClusterSample(List.copyOf(brokers.values()), routeFaults, nowMs, lags.since(nowMs - TREND_MS));
+    }
+
+    /** Wait for a few seconds at most, until each broker that answers has been read again. */
+    void awaitNewSamples()
+    {
+        final long startNs = System.nanoTime();
+        final long startMs = System.currentTimeMillis();
+        samplers.values().forEach((sampler) -> sampler.onChange(startMs));
+        while (System.nanoTime() - startNs < NEW_SAMPLE_WAIT_NS && !Thread.currentThread().isInterrupted() &&
+            samplers.values().stream().map(BrokerSampler::sample)
+                .anyMatch((sample) -> !sample.isStale() && sample.content().asOfMs() <= startMs))
+        {
+            LockSupport.parkNanos(NEW_SAMPLE_PAUSE_NS);
+        }
     }
 
     /** The lag of a group, or with null the totals of the cluster. */
@@ -92,11 +116,13 @@ final class ClusterSampler implements Agent, AutoCloseable
             return 0;
         }
 
-        away.keySet().removeIf((name) -> !routes.containsKey(name) || !routes.get(name).get(0).isAway());
+        away.keySet().removeIf((name) -> !routes.containsKey(name));
         routes.values().stream().map((replicas) -> replicas.get(0)).filter(BrokerInfo::isAway)
             .forEach((broker) -> away.computeIfAbsent(broker.name(), (name) -> lastSample(broker)));
-        routes.keySet().removeAll(away.keySet());
+        routes.values().removeIf((replicas) -> replicas.get(0).isAway());
         routes.forEach((name, replicas) -> samplers.computeIfAbsent(name, (key) -> start(replicas)).onRoute(replicas));
+        // Only now, so that a snapshot of another thread never lacks a broker that returns.
+        away.keySet().removeAll(routes.keySet());
         samplers.keySet().stream().filter((name) -> !routes.containsKey(name)).forEach((name) ->
         {
             samplers.remove(name);
@@ -143,11 +169,9 @@ final class ClusterSampler implements Agent, AutoCloseable
 
     private void publish(final List<String> faults)
     {
+        routeFaults = faults;
         final long nowMs = System.currentTimeMillis();
-        final List<BrokerSample> brokers =
-            Stream.concat(samplers.values().stream().map(BrokerSampler::sample), away.values().stream())
-            .sorted(Comparator.comparing(BrokerSample::name)).toList();
-        final ClusterSample next = new ClusterSample(brokers, faults, nowMs, lags.since(nowMs - TREND_MS));
+        final ClusterSample next = snapshot();
         if (next.isCurrent() && !next.isWhole())
         {
             totals.add(nowMs, Map.of("inPerSecond", next.inPerSecond(), "outPerSecond", next.outPerSecond()));
@@ -158,6 +182,5 @@ final class ClusterSampler implements Agent, AutoCloseable
                 "lag", next.lag()));
             lags.add(nowMs, next.lags());
         }
-        snapshot = next;
     }
 }
