@@ -1,11 +1,6 @@
 package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
-import io.perigee.client.QueueOffsets;
-import io.perigee.server.terminal.Table;
-
-import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Moves a group in all queues of a topic.
@@ -29,16 +24,6 @@ public record OffsetReset(String group, String topic, QueueStart target)
         return TopicQueues.text(brokers, topic, group, isJson);
     }
 
-    /** For each queue the offset that the group has and the one that it would get, as JSON. */
-    public String preview(final BrokerAdmins brokers)
-    {
-        final Table table = new Table("BROKER", "QUEUE", "=committedOffset", "=newOffset", "=newLag");
-        brokers.request(this::moves).forEach((broker, moves) -> moves.forEach((move) ->
-            table.row(broker, move.queue.queueId(), move.from < 0 ? null : move.from, move.to,
-                move.queue.maxOffset() - move.to)));
-        return table.text(true);
-    }
-
     private boolean reset(final Admin admin)
     {
         if (null == target.time())
@@ -50,23 +35,5 @@ public record OffsetReset(String group, String topic, QueueStart target)
             admin.resetOffsetsByTime(group, topic, target.time().toEpochMilli());
         }
         return true;
-    }
-
-    private List<Move> moves(final Admin admin)
-    {
-        // Fails for an unknown group, as the reset does.
-        admin.describeGroup(group);
-        return IntStream.range(0, admin.describeTopic(topic).queueCount()).mapToObj((queueId) ->
-        {
-            final QueueOffsets queue = admin.queueOffsets(topic, queueId);
-            final long to =
-                null != target.time() ? admin.searchOffset(topic, queueId, target.time().toEpochMilli()).queueOffset() :
-                Admin.LATEST == target.offset() ? queue.maxOffset() : target.offset();
-            return new Move(queue, admin.committedOffset(group, topic, queueId), queue.nearest(to));
-        }).toList();
-    }
-
-    private record Move(QueueOffsets queue, long from, long to)
-    {
     }
 }

@@ -11,6 +11,7 @@ import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
+import io.perigee.server.command.admin.PlaceCheck;
 import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.admin.TestMessage;
 import io.perigee.server.command.admin.TopicCreation;
@@ -18,6 +19,7 @@ import io.perigee.server.command.admin.TopicQueues;
 import io.perigee.server.command.admin.TypedTag;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Place;
 import io.perigee.server.terminal.Table;
 import io.perigee.settings.SettingValue;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -70,18 +72,16 @@ final class ConsoleApi implements AutoCloseable
 
     String call(final ApiRoute route, final Query query, final boolean mayWrite)
     {
-        final ClusterSample snapshot = sampler.snapshot();
-
         return switch (route)
         {
-            case STATUS -> snapshot.addStatus(new JsonText().beginObject())
+            case STATUS -> sampler.snapshot().addStatus(new JsonText().beginObject())
                 .field("nameServers", client.context().get(ClientContext.NAMESERVERS))
                 .field("mayWrite", mayWrite).endObject().toString();
-            case TOPICS -> snapshot.topics().page(query);
-            case GROUPS -> snapshot.groups(query.text("topic", null)).page(query);
-            case BROKERS -> snapshot.brokers();
-            case TRANSACTIONS -> snapshot.transactions();
-            case SERVICES -> snapshot.services();
+            case TOPICS -> sampler.snapshot().topics().page(query);
+            case GROUPS -> sampler.snapshot().groups(query.text("topic", null)).page(query);
+            case BROKERS -> sampler.snapshot().brokers();
+            case TRANSACTIONS -> sampler.snapshot().transactions();
+            case SERVICES -> sampler.snapshot().services();
             case CLIENTS -> requestReplicas((replicas) -> clients(replicas, query));
             case DISCONNECT ->
                 requestReplicas((replicas) -> ClientList.nameAsJson(ClientList.disconnect(replicas, query.text("id"))));
@@ -94,16 +94,17 @@ final class ConsoleApi implements AutoCloseable
                 LastValueReport.text(brokers, (admin) -> admin.describeLastValues(query.text("name")), true));
             case SETTINGS -> request(1, "", (brokers) -> settings(brokers, query.text("broker")));
             case GROUP -> request(1, "", (brokers) -> GroupReport.text(brokers, query.text("name"), true));
-            case RESET_PREVIEW -> request(1, query.text("topic"), offsetReset(query)::preview);
+            case RESET_PREVIEW -> request(1, query.text("topic"), (brokers) ->
+                preview(query).json(brokers, target(brokers, query)));
             // One at a time, because a body may take 64 MiB when it is decompressed.
             case MESSAGES -> request(MAX_REQUESTS - 1, query.text("topic"),
                 new MessagePage(client, schemas, query)::json);
             case VALUES -> request(1, query.text("topic"), new RecordTables(schemas, query)::values);
             case DELAYED -> request(1, query.text("topic"), new RecordTables(schemas, query)::delayed);
-            case RESET -> reset(query);
+            case RESET -> sampled(request(1, query.text("topic"), (brokers) -> reset(brokers, query)));
             // One at a time: two would both copy the same dead letters.
-            case RESEND -> request(MAX_REQUESTS - 1, "",
-                (brokers) -> new DeadLetterResend(client, query.text("group")).apply(brokers));
+            case RESEND -> sampled(request(MAX_REQUESTS - 1, "",
+                (brokers) -> new DeadLetterResend(client, query.text("group")).apply(brokers)));
             case CREATE_TOPIC -> createTopic(query);
             case SEND -> send(query);
             case LOGIN, LOGOUT -> throw new IllegalStateException(route + " needs no cluster");
@@ -125,11 +126,19 @@ final class ConsoleApi implements AutoCloseable
         }
     }
 
-    private String reset(final Query query)
+    /** The page that follows a change must not show the figures from before it. */
+    private String sampled(final String answer)
     {
-        final OffsetReset reset = offsetReset(query);
+        sampler.awaitNewSamples();
+        return answer;
+    }
 
-        return request(1, query.text("topic"), (brokers) -> reset.apply(brokers, true));
+    private static String reset(final BrokerAdmins brokers, final Query query)
+    {
+        query.checkApart("to", "offsets");
+        return query.has("offsets") ? preview(query).confirm(brokers, QueueMarks.of(query, "offsets")) :
+            new OffsetReset(query.text("group"), query.text("topic"), QueueStart.of(target(brokers, query)))
+                .apply(brokers, true);
     }
 
     private String createTopic(final Query query)
@@ -144,7 +153,7 @@ final class ConsoleApi implements AutoCloseable
     private String send(final Query query)
     {
         final TestMessage message = new TestMessage(
-            checkOrdinary(query.text("topic")), query.text("key", ""), query.text("tag", ""), query.text("body", ""));
+            checkOrdinary(query.text("topic")), query.exact("key"), query.exact("tag"), query.exact("body"));
         TypedTag.flaw(message.tag()).ifPresent((flaw) ->
         {
             throw Query.invalid(flaw);
@@ -190,10 +199,16 @@ final class ConsoleApi implements AutoCloseable
         return (int)query.number("seconds", RANGE_DEFAULT_S, 1, History.MAX_ROWS);
     }
 
-    private static OffsetReset offsetReset(final Query query)
+    private static ResetPreview preview(final Query query)
     {
-        return new OffsetReset(
-            query.text("group"), query.text("topic"), query.parse("to", new QueueStart.Converter()::convert));
+        return new ResetPreview(query.text("group"), query.text("topic"));
+    }
+
+    private static Place target(final BrokerAdmins brokers, final Query query)
+    {
+        final Place target = query.place("to");
+        new PlaceCheck(brokers, query.text("topic"), List.of()).check(target);
+        return target;
     }
 
     /** Send requests to the brokers of a topic. The result names the brokers that failed or did not answer. */

@@ -2,22 +2,31 @@ package io.perigee.server.command.console;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import picocli.CommandLine.TypeConversionException;
 
 import java.net.URLDecoder;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The parameters of a request. An empty one counts as absent, because forms send all their fields.
+ * The parameters of a request. A blank one counts as absent, because forms send all their fields. Texts lose the
+ * blanks at their ends, which come with pasting.
  */
 final class Query
 {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+    /** The page shows times in UTC. */
+    private static final PlaceParser PLACES = new PlaceParser(Clock.systemUTC());
+    private static final Pattern OUTER_BLANKS = Pattern.compile("^[\\h\\v]+|(?<![\\h\\v])[\\h\\v]++$");
 
     private final Map<String, String> values = new HashMap<>();
 
@@ -41,7 +50,7 @@ final class Query
 
     boolean has(final String name)
     {
-        return values.containsKey(name);
+        return !text(name, "").isEmpty();
     }
 
     String text(final String name)
@@ -51,12 +60,29 @@ final class Query
             throw invalid("the parameter '" + name + "' is missing");
         }
 
-        return values.get(name);
+        return text(name, "");
     }
 
     String text(final String name, final String absent)
     {
-        return values.getOrDefault(name, absent);
+        final String text = OUTER_BLANKS.matcher(exact(name)).replaceAll("");
+        return text.isEmpty() ? absent : text;
+    }
+
+    /** With its blanks; empty if it is absent. */
+    String exact(final String name)
+    {
+        return values.getOrDefault(name, "");
+    }
+
+    /** Reject a request that has a parameter together with any of some others. */
+    void checkApart(final String name, final String... others)
+    {
+        Stream.of(others).filter((other) -> has(name) && has(other)).findFirst().ifPresent((other) ->
+        {
+            throw new CommandException(ErrorCode.REQUEST_INVALID,
+                "the fields '" + name + "' and '" + other + "' do not go together", "Leave one of them empty.");
+        });
     }
 
     long number(final String name, final long absent, final long min, final long max)
@@ -76,8 +102,22 @@ final class Query
         return number;
     }
 
-    /** Parse a parameter as the command line does. */
-    <T> T parse(final String name, final Function<String, T> converter)
+    Place place(final String name)
+    {
+        return parse(name, PLACES::place);
+    }
+
+    Instant time(final String name)
+    {
+        return parse(name, PLACES::time);
+    }
+
+    long offset(final String name)
+    {
+        return parse(name, PLACES::offset);
+    }
+
+    private <T> T parse(final String name, final Function<String, T> converter)
     {
         try
         {
@@ -89,7 +129,7 @@ final class Query
         }
     }
 
-    private static String decode(final String name, final String value)
+    static String decode(final String name, final String value)
     {
         try
         {

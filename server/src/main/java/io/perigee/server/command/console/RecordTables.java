@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import io.perigee.client.Admin;
 import io.perigee.client.RecordList;
 import io.perigee.client.RecordList.Row;
 import io.perigee.journal.record.RecordView;
@@ -7,14 +8,15 @@ import io.perigee.protocol.RecordSearch;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.print.MessageText;
 import io.perigee.server.terminal.JsonText;
-import io.perigee.server.terminal.TimeConverter;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import static io.perigee.protocol.RecordSearch.MAX_ROWS;
@@ -46,28 +48,45 @@ final class RecordTables
         final JsonText json = new JsonText().beginObject()
             .field("found", lists.stream().mapToLong(RecordList::matchCount).sum());
 
-        return withRows(json, rows(lists)
+        return withRows(json, lists.stream().flatMap((list) -> list.rows().stream())
             .sorted(Comparator.comparing((row) -> row.message().keys().getBytes(UTF_8), Arrays::compareUnsigned)));
     }
 
-    /** The table ends where the first broker has stopped, so that it has no gap. */
     String delayed(final BrokerAdmins brokers)
     {
-        final long fromMs = query.has("time") ? query.parse("time", new TimeConverter()::convert).toEpochMilli() : 0;
-        final Collection<RecordList> lists =
-            brokers.request((admin) -> admin.listDelayed(topic, search, fromMs)).values();
-        final List<Row> rows = rows(lists).sorted(Comparator.comparingLong(Row::dueTimestampMs)).toList();
-        final Long nextMs = Stream.concat(
-            lists.stream().map(RecordList::nextDueTimestampMs), rows.stream().skip(MAX_ROWS).map(Row::dueTimestampMs))
-            .filter((dueMs) -> RecordSearch.COMPLETE != dueMs).min(Long::compare).orElse(null);
+        final TimeCursor after = TimeCursor.of(query, query.has("time") ? query.time("time").toEpochMilli() : 0);
+        final TreeMap<TimeCursor, Row> rows = new TreeMap<>();
+        final List<TimeCursor> stops = new ArrayList<>();
+        brokers.requestNamed((broker, admin) -> delayedAfter(after, broker, admin)).forEach((broker, list) ->
+        {
+            TimeCursor stop = TimeCursor.before(list.nextDueTimestampMs());
+            for (final Row row : list.rows())
+            {
+                final TimeCursor place =
+                    new TimeCursor(row.dueTimestampMs(), broker, row.message().record().position());
+                rows.put(place, row);
+                stop = place.timeMs() == stop.timeMs() ? place : stop;
+            }
+            if (RecordSearch.COMPLETE != list.nextDueTimestampMs())
+            {
+                stops.add(stop);
+            }
+        });
 
-        return withRows(new JsonText().beginObject().field("nextDueTimestampMs", nextMs),
-            rows.stream().filter((row) -> null == nextMs || row.dueTimestampMs() <= nextMs));
+        final TimeCursor.Page<Row> page = after.page(rows, stops, MAX_ROWS);
+        final TimeCursor next = page.next();
+        final Long nextMs = null == next ? null : Stream.concat(rows.tailMap(next, false).keySet().stream(),
+            stops.stream()).mapToLong(TimeCursor::timeMs).filter((dueMs) -> dueMs >= next.timeMs()).min()
+            .orElse(next.timeMs());
+        return withRows(new JsonText().beginObject().field("nextDueTimestampMs", nextMs)
+            .field("after", Objects.toString(next, null)).field("crowded", page.isCrowded()), page.rows().stream());
     }
 
-    private static Stream<Row> rows(final Collection<RecordList> lists)
+    private RecordList delayedAfter(final TimeCursor after, final String broker, final Admin admin)
     {
-        return lists.stream().flatMap((list) -> list.rows().stream());
+        final int order = broker.compareTo(after.broker());
+        return admin.listDelayed(
+            topic, search, order < 0 ? after.timeMs() + 1 : after.timeMs(), 0 == order ? after.position() + 1 : 0);
     }
 
     private String withRows(final JsonText json, final Stream<Row> rows)

@@ -2,6 +2,8 @@
 
 const TIMEOUT_MS = 30_000;
 const UNAUTHORIZED = 401;
+// A proxy can serve several consoles under one origin.
+const SESSION = 'session ' + new URL('.', location).pathname;
 
 /** Logs in with the token of the operator's link, and removes it from the address, so that no copied link has it. */
 export async function takeToken() {
@@ -20,7 +22,7 @@ function queryText(parameters) {
 
 /** Returns the JSON of a resource, or throws an object with code, message, hint and needsLogin. */
 export async function api(resource, parameters = {}, method = 'GET', token = null) {
-  const session = localStorage.getItem('session');
+  const session = localStorage.getItem(SESSION);
   const headers = {...token && {Authorization: 'Bearer ' + token}, ...session && {'Perigee-Session': session}};
   let response;
   let json;
@@ -41,11 +43,11 @@ export async function api(resource, parameters = {}, method = 'GET', token = nul
 /** Exchanges the token for a session, so that the page need not keep it. A header can carry only ASCII. */
 export async function logIn(token) {
   const {session} = await api('login', {}, 'POST', token.trim().replace(/[^!-~]/g, ' '));
-  localStorage.setItem('session', session);
+  localStorage.setItem(SESSION, session);
 }
 
 export function logOut() {
-  return api('logout', {}, 'POST').finally(() => localStorage.removeItem('session'));
+  return api('logout', {}, 'POST').finally(() => localStorage.removeItem(SESSION));
 }
 
 export function route() {
@@ -55,6 +57,11 @@ export function route() {
 
 export function href(view, parameters = {}) {
   return '#/' + view + queryText(parameters);
+}
+
+/** The address of the messages from an offset of a queue on. A large number could also be a time. */
+export function offsetHref({topic, broker, queue, offset}, count) {
+  return href('messages', {topic, broker, queue, offset: offset < 1e9 ? offset : 'offset:' + offset, count});
 }
 
 /** The address of the current view with some other parameters. */

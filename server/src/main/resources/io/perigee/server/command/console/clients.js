@@ -2,7 +2,8 @@
 
 import {api, href} from './api.js';
 import {
-  PAGE_LENGTH, badge, card, column, failure, figure, h, heading, link, note, numbers, pager, silence, table, wide,
+  PAGE_LENGTH, badge, card, column, confirmation, figure, h, heading, link, names, note, numbers, pager, replace,
+  silence, table, wide,
 } from './dom.js';
 import * as format from './format.js';
 
@@ -11,9 +12,9 @@ const SHOWN_NAMES = 3;
 const text = (value) =>
   value ? format.printable(value).replaceAll('\n', '\\u000a').replaceAll('\t', '\\u0009') : format.text(null);
 const joined = (items) => items.length === 0 ? format.text(null) : items.map((item, i) => [i > 0 && ', ', item]);
-const links = (view) => (names) => joined(names.map((name) => link(href(view, {name}), text(name))));
-const firstTopics = (names) =>
-  [links('topic')(names.slice(0, SHOWN_NAMES)), names.length > SHOWN_NAMES && ` +${names.length - SHOWN_NAMES}`];
+const links = (view) => (all) => joined(all.map((name) => link(href(view, {name}), text(name))));
+const firstTopics = (all) =>
+  [links('topic')(all.slice(0, SHOWN_NAMES)), all.length > SHOWN_NAMES && ` +${all.length - SHOWN_NAMES}`];
 const lagText = ({lag, lagBytes}) =>
   lagBytes === 0 ? format.count(lag) : (lag === 0 ? '' : format.count(lag) + ' + ') + format.bytes(lagBytes);
 const activeBadges = (services) => services.map((name) => [' ', badge('good', 'active ' + text(name))]);
@@ -24,8 +25,8 @@ const COLUMNS = [
   column('Client', 'name', (name, {id, activeServices, transports}) =>
     [clientLink(name, id), activeBadges(activeServices), transports.includes('silent') && badge('bad', 'silent')]),
   numbers('Lag', 'backlog', (_, row) => lagText(row)), wide(numbers('Read/s', 'readPerSecond')),
-  wide(numbers('Written/s', 'writtenPerSecond')), column('Reads', 'reads', firstTopics),
-  wide(column('Writes', 'writes', firstTopics)), wide(column('Host', 'host', text)), wide(column('User', 'user', text)),
+  wide(numbers('Written/s', 'writtenPerSecond')), names('Reads', 'reads', firstTopics),
+  wide(names('Writes', 'writes', firstTopics)), wide(column('Host', 'host', text)), wide(column('User', 'user', text)),
   wide(column('Transport', 'transports', joined)),
 ];
 
@@ -92,17 +93,10 @@ export async function disconnect({id}, status) {
   if (!shown) {
     return gone(id, answer);
   }
-  const apply = h('button.danger', {disabled: !status.mayWrite}, 'Disconnect now');
   const offer = card(`End ${format.plural(shown.connections, 'connection')} from ${text(shown.host)}`, null,
-    h('div.bar.pager', note(status.mayWrite ?
-      'A running client connects again by itself. The outcome of its unanswered sends can be unknown.' :
-      'Read-only. To disconnect, start the console with --allow-writes, and open the link that it prints.'), apply));
-  apply.addEventListener('click', () => {
-    apply.disabled = true;
-    api('disconnect', {id}, 'POST').then(
-      (done) => offer.replaceWith(silence(done),
-        card('Disconnected ' + text(shown.name), link(href('clients'), 'Back to the clients'))),
-      (error) => offer.after(failure(error)));
-  });
+    confirmation(status,
+      'A running client connects again by itself. The outcome of its unanswered sends can be unknown.',
+      'Disconnect now', async () => replace(offer, silence(await api('disconnect', {id}, 'POST')),
+        card('Disconnected ' + text(shown.name), link(href('clients'), 'Back to the clients')))));
   return [heading(title(link(href('client', {id}), text(shown.name)), 'Disconnect')), silence(answer), offer];
 }

@@ -1,10 +1,10 @@
 // The overview, topics, groups and brokers.
 
-import {api, href} from './api.js';
+import {api, href, offsetHref} from './api.js';
 import {clientLink, topicClients} from './clients.js';
 import {
-  PAGE_LENGTH, badge, brokerColumn, card, column, failure, field, figure, h, heading, link, note, numbers, pagedTable,
-  pager, rangeChoice, silence, table, wide,
+  PAGE_LENGTH, asOf, badge, brokerColumn, card, column, figure, h, heading, isPartial, link, names, note, numbers,
+  pagedTable, pager, rangeChoice, silence, staleIf, sumFigure, table, wide,
 } from './dom.js';
 import * as format from './format.js';
 import {medianBar} from './latency.js';
@@ -23,18 +23,18 @@ const groupState = (state, {catchUpMs}) =>
   badge(GROUP_STATES[state] ?? '', catchUpMs === undefined ? state : `${state}, ${format.millis(catchUpMs)} left`);
 
 const TOPIC_COLUMNS = [
-  column('Topic', 'name', (name, {access}) => [topicLink(name), ' ', accessBadge(access)]),
+  names('Topic', 'name', (name, {access}) => [topicLink(name), ' ', accessBadge(access)]),
   wide(numbers('Queues', 'queues')), wide(numbers('Messages', 'messages')),
   numbers('Stored/s', 'perSecond', format.rate), wide(numbers('Groups', 'groups')), numbers('Largest lag', 'lag'),
 ];
 const GROUP_COLUMNS = [
-  column('Group', 'name', groupLink), column('State', 'state', groupState), wide(numbers('Members', 'members')),
+  names('Group', 'name', groupLink), column('State', 'state', groupState), wide(numbers('Members', 'members')),
   wide(numbers('Queues', 'queues')), wide(numbers('Consumed/s', 'perSecond')), numbers('Lag', 'lag'),
   ...FAILED_COLUMNS,
 ];
 const RETENTION_WARNING_PERCENT = 50;
 const SERVICE_COLUMNS = [
-  column('Service', 'name'),
+  names('Service', 'name'),
   column('Instances', 'instances', (count) =>
     count > 1 ? badge('good', `${count} ready`) : count > 0 ? badge('warn', 'no standby') : badge('bad', 'none')),
   column('Active', 'active', (name, {activeId}) => activeId ? clientLink(name, activeId) : format.text(null)),
@@ -53,8 +53,9 @@ export async function overview({seconds = 300}, status) {
     api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'), api('services'),
     status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
   ]);
-  const total = (label, value, index, colour) =>
-    figure(label, format.count(value), historyPlot(label, history, index, colour, 'low'));
+  const marked = (rows) => rows.map((row) => ({...row, stale: status.silent.includes(row.broker)}));
+  const total = (label, value, index, colour) => sumFigure(status.silent.length > 0 && value !== null,
+    label, format.count(value), historyPlot(label, history, index, colour, 'low'));
   return [
     heading(['Overview', h('small', [format.plural(status.brokers.length, 'broker'),
       format.plural(status.topics, 'topic'), format.plural(status.groups, 'group')].join(' · '))],
@@ -62,8 +63,9 @@ export async function overview({seconds = 300}, status) {
     h('div.grid', total('Stored per second', status.inPerSecond, 0, 'c0'),
       total('Consumed by groups per second', status.outPerSecond, 1, 'c3'),
       total('Lag of all groups', status.lag, 2, 'c2')),
-    card(`Median of each stage at ${latency.broker ?? 'the broker'}, last 10 s`, link(href('latency'), 'Percentiles'),
-      medianBar(latency.stages)),
+    staleIf(status.silent.includes(latency.broker),
+      card(`Median of each stage at ${latency.broker ?? 'the broker'}, last 10 s`, link(href('latency'), 'Percentiles'),
+        medianBar(latency.stages))),
     h('div.grid',
       card('Busiest topics', firstOf('topics', busiest),
         table(only(TOPIC_COLUMNS, 'name', 'messages', 'perSecond'), busiest.rows, 'There is no topic.')),
@@ -74,13 +76,13 @@ export async function overview({seconds = 300}, status) {
     services.length > 0 && card('Services', services.some(({instances}) => instances === 0) && h('small',
       ['If a service has stopped at a missed input: ',
         h('code', 'perigee groups skip NAME%instances --topic NAME%progress')]),
-    table([brokerColumn(services), ...SERVICE_COLUMNS], services)),
+    table([brokerColumn(services), ...SERVICE_COLUMNS], marked(services))),
     open.length > 0 && card('Oldest open transactions', h('small',
       ['A producer of the group decides them, or ', h('code', 'perigee transactions commit|rollback --group GROUP')]),
     table([
-      brokerColumn(open), wide(column('Id', 'id')), column('Producer group', 'group'),
-      column('Topic', 'topic', topicLink), numbers('Age', 'ageMs', format.millis), wide(numbers('Checks', 'checks')),
-    ], open)),
+      brokerColumn(open), wide(column('Id', 'id')), names('Producer group', 'group'),
+      names('Topic', 'topic', topicLink), numbers('Age', 'ageMs', format.millis), wide(numbers('Checks', 'checks')),
+    ], marked(open))),
   ];
 }
 
@@ -101,8 +103,6 @@ export const topics = listView('topics', 'Topics', TOPIC_COLUMNS,
   () => h('a.button', {href: href('create')}, 'New topic'));
 export const groups = listView('groups', 'Groups', GROUP_COLUMNS);
 
-const asOf = ({asOfMs}) => note(`as of ${format.clock(asOfMs)} UTC`);
-
 export async function topic({name}) {
   const [answer, {rows: [sum = {}]}, consumers, clients, lastValues] = await Promise.all([
     api('topic', {name}), api('topics', {name}), api('groups', {topic: name, sort: '-lag', limit: PAGE_LENGTH}),
@@ -117,9 +117,10 @@ export async function topic({name}) {
       h('a.button', {href: href('send', {topic: name})}, 'Test message'),
       h('a.button.primary', {href: href('messages', {topic: name})}, 'Messages')),
     silence(answer),
-    h('div.grid.figures', figure('Queues', format.count(queues.length)),
-      figure('Messages ever stored', format.count(sum.messages)),
-      figure('Stored per second', format.rate(sum.perSecond)), figure('Largest lag', format.count(sum.lag))),
+    h('div.grid.figures', sumFigure(isPartial(answer), 'Queues', format.count(queues.length)),
+      sumFigure(sum.stale, 'Messages ever stored', format.count(sum.messages)),
+      sumFigure(sum.stale, 'Stored per second', format.rate(sum.perSecond)),
+      sumFigure(sum.stale, 'Largest lag', format.count(sum.lag))),
     card('Queues', asOf(answer), pagedTable([
       brokerColumn(queues),
       column('Queue', 'queue', (queue, {broker, access}) =>
@@ -144,72 +145,36 @@ export async function group({name, seconds = 300}) {
   const {lag, lagBytes, ageMs, perSecond, members, queues, rebalances, subscription} = answer.result;
   const consumed = queues.find((queue) => !queue.topic.startsWith('%')) ?? queues[0];
   const age = (value, row) => format.millis(row.lagBytes > 0 ? value : null);
-  const settledLag = Math.min(lag, sum?.lag ?? lag);
+  const settledLag = sum?.stale === false ? Math.min(lag, sum.lag) : lag;
+  const isPart = isPartial(answer);
   const settled = {lag: settledLag, lagBytes: settledLag > 0 ? lagBytes : 0};
   const lagColumns = [numbers('Not committed', 'lag'), wide(numbers('Bytes', 'lagBytes', format.bytes)),
-    numbers('Age', 'ageMs', age), wide(numbers('Consumed/s', 'perSecond'))];
+    wide(numbers('Age', 'ageMs', age)), wide(numbers('Consumed/s', 'perSecond'))];
   return [
-    heading([link(href('groups'), 'Groups'), ' / ', name, ' ', sum && groupState(sum.state, sum)],
-      h('a.button', {href: href('reset', {group: name, topic: consumed?.topic})}, 'Reset offsets')),
+    heading([link(href('groups'), 'Groups'), ' / ', name, ' ',
+      sum && (isPart ? badge('', 'unknown') : groupState(sum.state, sum))],
+    h('a.button', {href: href('reset', {group: name, topic: consumed?.topic})}, 'Reset offsets')),
     silence(answer),
-    h('div.grid.figures', figure('Lag', format.count(settled.lag)),
-      figure('Lag in bytes', format.bytes(settled.lagBytes)), figure('Age of the lag', age(ageMs, settled)),
-      figure('Consumed per second', format.count(perSecond)), failedFigures(answer.result)),
+    h('div.grid.figures', sumFigure(isPart, 'Lag', format.count(settled.lag)),
+      sumFigure(isPart, 'Lag in bytes', format.bytes(settled.lagBytes)),
+      staleIf(isPart, figure('Age of the lag', age(ageMs, settled))),
+      sumFigure(isPart, 'Consumed per second', format.count(perSecond)), failedFigures(answer.result, isPart)),
     card('Lag', rangeChoice(seconds), historyPlot('Lag', history, 0, 'c2')),
     card('Queues', asOf(answer), pagedTable([
-      brokerColumn(queues), column('Topic', 'topic', topicLink), numbers('Queue', 'queue'),
+      brokerColumn(queues), names('Topic', 'topic', topicLink), numbers('Queue', 'queue'),
       wide(numbers('Committed', 'committedOffset', (offset, {topic: queueTopic, broker, queue}) =>
         offset === undefined ? format.count(offset) :
-          link(href('messages', {topic: queueTopic, broker, queue, offset}), format.count(offset)))),
-      wide(numbers('Next offset', 'maxOffset')), ...lagColumns, wide(column('Owner', 'owner')),
+          link(offsetHref({topic: queueTopic, broker, queue, offset}), format.count(offset)))),
+      wide(numbers('Next offset', 'maxOffset')), ...lagColumns, wide(names('Owner', 'owner')),
     ], queues, 'The group has consumed no queue.')),
     h('div.grid',
-      card('Members', null, table([column('Member', 'member'), numbers('Queues', 'queues'), ...lagColumns.slice(0, 1),
+      card('Members', null, table([names('Member', 'member'), numbers('Queues', 'queues'), ...lagColumns.slice(0, 1),
         wide(numbers('Consumed/s', 'perSecond'))], members, 'The group has no members.'),
       subscription && [h('h3', 'Subscription of all members'), note(format.printable(subscription))]),
-      card('Last rebalances', null, table([column('Time', 'timestampMs', format.instant), brokerColumn(rebalances),
-        column('Reason', 'reason')], rebalances.toReversed(), 'None since the start of the broker.'))),
+      card('Last rebalances', null, table([column('Time', 'timestampMs', format.instant),
+        brokerColumn(rebalances) && wide(brokerColumn(rebalances)), names('Reason', 'reason')],
+      rebalances.toReversed(), 'None since the start of the broker.'))),
   ];
-}
-
-export async function reset({group: name, topic: moved = '', to = ''}, status) {
-  const parameters = {group: name, topic: moved, to};
-  const preview = moved && to ?
-    await api('reset', parameters).then((answer) => resetPreview(answer, parameters, status), failure) : null;
-  return [
-    heading([link(href('groups'), 'Groups'), ' / ', groupLink(name), ' / Reset offsets']),
-    h('form.card', h('input', {type: 'hidden', name: 'group', value: name}),
-      field('Topic', h('input', {name: 'topic', value: moved, required: true})),
-      field('To: earliest, latest, an offset or a time', h('input', {
-        name: 'to', value: to, required: true, list: 'targets', placeholder: format.instant(Date.now()),
-      })),
-      h('datalist', {id: 'targets'}, ['earliest', 'latest', format.instant(Date.now() - 300_000)]
-        .map((value) => h('option', {value}))),
-      h('button', 'Preview')),
-    preview,
-  ];
-}
-
-function resetPreview(answer, parameters, status) {
-  const queues = answer.result.map((queue) => ({...queue, change: queue.newOffset - queue.committedOffset}));
-  const sum = (sign) => queues.reduce((total, {change}) => total + (Math.max(0, sign * change) || 0), 0);
-  const effect = (change) => Number.isNaN(change) ? 'sets the first offset' : change === 0 ? 'none' :
-    badge(change > 0 ? 'bad' : 'info', `${change > 0 ? 'skips' : 'rereads'} ${format.count(Math.abs(change))}`);
-  const isPartial = answer.silent.length + answer.errors.length > 0;
-  const apply = h('button.danger', {disabled: !status.mayWrite || isPartial}, 'Reset now');
-  const outcome = h('div.bar.pager', note(status.mayWrite ?
-    `Moves ${parameters.group} to ${parameters.to} in ${parameters.topic}. Running members continue there at once.` :
-    'Read-only. To reset, start the console with --allow-writes, and open the link that it prints.'), apply);
-  apply.addEventListener('click', () => {
-    apply.disabled = true;
-    api('reset', parameters, 'POST').then(
-      () => location.assign(href('group', {name: parameters.group})), (error) => outcome.replaceWith(failure(error)));
-  });
-  return [silence(answer), card(
-    `The group will reread ${format.plural(sum(-1), 'message')} and skip ${format.count(sum(1))}`, asOf(answer),
-    table([brokerColumn(queues), column('Queue', 'queue'), wide(numbers('Committed', 'committedOffset')),
-      numbers('New offset', 'newOffset'), wide(numbers('New lag', 'newLag')), column('Effect', 'change', effect),
-    ], queues), outcome)];
 }
 
 export async function brokers(_, status) {
@@ -219,7 +184,7 @@ export async function brokers(_, status) {
     all.map(({name, replicas, storage, elections, gateways}) => {
       const source = replicas.find((replica) => replica.messages !== undefined);
       const isRaft = replicas.some((replica) => replica.level);
-      return card([name, h('small', replicas[0]?.cluster)], source && note([format.plural(source.topics, 'topic'),
+      const shown = card([name, h('small', replicas[0]?.cluster)], source && note([format.plural(source.topics, 'topic'),
         format.plural(source.messages, 'message'), format.count(source.perSecond) + ' stored/s',
         'lag ' + format.count(source.lag), 'protocol ' + source.version,
         source.level ? 'level ' + source.level : format.plural(source.requiredSlaves ?? 0, 'required slave'),
@@ -227,7 +192,7 @@ export async function brokers(_, status) {
         '',
       ].join(' · '), link(href('settings', {broker: name}), 'Settings')),
       table([
-        column('Role', 'role'), wide(numbers('Id', 'id')), column('Address', 'address'),
+        column('Role', 'role'), wide(numbers('Id', 'id')), names('Address', 'address'),
         column('State', 'state', (state) => badge(REPLICA_STATES[state] ?? 'bad', state)),
         wide(numbers('Term', 'term')), wide(numbers('Append', 'append')), wide(numbers('Durable', 'durable')),
         wide(isRaft ? numbers('Commit', 'commit') : numbers('Visible', 'visible')),
@@ -237,6 +202,7 @@ export async function brokers(_, status) {
       storageTable(storage, replicas),
       elections.length > 0 && [h('h3', 'Last elections'), table([column('Time', 'elected', format.instant),
         numbers('Term', 'term'), numbers('Leader', 'leader')], elections.toReversed())]);
+      return staleIf(status.silent.includes(name), shown);
     }),
   ];
 }

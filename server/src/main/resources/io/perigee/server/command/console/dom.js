@@ -4,6 +4,7 @@ import {hrefWith, route} from './api.js';
 import * as format from './format.js';
 
 const SVG_TAGS = new Set(['svg', 'path', 'line', 'text']);
+const FOCUSABLE = 'a[href], button:enabled, input:not([type=hidden]), select, summary, [tabindex="0"]';
 
 /** Creates an element from 'tag.class.class', optional attributes, and children. False and null are left out. */
 export function h(selector, ...children) {
@@ -50,20 +51,72 @@ function patchAttributes(shown, next) {
   }
 }
 
+/** Makes a change to an area. A lost focus goes to the control with the same name or text, or else to a neighbour. */
+export function keepFocus(area, change) {
+  const focused = document.activeElement;
+  const controls = () => [...area.querySelectorAll(FOCUSABLE)].filter((control) => control.offsetParent);
+  const identity = (control) => control.nodeName + (control.name || control.textContent);
+  const index = area.contains(focused) ? controls().indexOf(focused) : -1;
+  const wanted = index >= 0 && identity(focused);
+  change();
+  if (wanted && !(focused.isConnected && focused.matches(FOCUSABLE) && identity(focused) === wanted)) {
+    const harmless = controls().filter((control) => !control.matches('.danger'));
+    const next = harmless.find((control) => identity(control) === wanted) ?? harmless[index] ?? harmless.at(-1);
+    next?.focus({preventScroll: true});
+    if (next?.selectionStart === 0) {
+      next.setSelectionRange(next.value.length, next.value.length);
+    }
+  }
+}
+
+export const replace = (old, ...nodes) => keepFocus(old.closest('main') ?? old, () => old.replaceWith(...nodes));
+
+/** Runs a request unless the button's last one still runs. A disabled button would lose the focus. */
+export async function press(button, request) {
+  if (button.ariaDisabled !== 'true') {
+    button.ariaDisabled = true;
+    await request().finally(() => button.ariaDisabled = false);
+  }
+}
+
+export const READ_ONLY = 'The console is read-only. To make changes, start it with --allow-writes.';
+
+/** The consequence of a change, and the button that makes it. */
+export function confirmation(status, sentence, label, apply, isPossible = true) {
+  const button = h('button.danger', {disabled: !status.mayWrite || !isPossible}, label);
+  const problem = h('div');
+  button.addEventListener('click', () =>
+    press(button, () => apply().catch((error) => problem.replaceChildren(failure(error)))));
+  return h('div', h('div.bar.pager', note(status.mayWrite ? sentence : READ_ONLY), button), problem);
+}
+
+/** Marks an element as old, or as lacking a broker. */
+export function staleIf(isStale, element) {
+  element.classList.toggle('stale', Boolean(isStale));
+  return element;
+}
+
 export const link = (address, ...children) => h('a', {href: address}, ...children);
 export const badge = (kind, text) => h('span.badge.' + kind, text);
 export const note = (...children) => h('p.note', ...children);
 export const card = (title, tools, ...children) => h('section.card', h('div.bar', h('h2', title), tools), ...children);
-export const heading = (title, ...tools) => h('div.bar.heading', h('h1', title), h('div.tools', tools));
+export const heading = (title, ...tools) => h('div.bar.heading', h('h1', {tabindex: -1}, title), h('div.tools', tools));
 export const field = (label, control) => h('label', h('span', label), control);
 
 export const figure = (label, value, ...children) =>
   h('section.card.figure', h('span.label', label), h('strong', value), ...children);
 
+/** A sum that lacks a broker is grey, and a lower bound. */
+export const sumFigure = (isPart, label, value, ...children) =>
+  staleIf(isPart, figure(label, [isPart && '≥ ', value], ...children));
+
 export function failure({code, message, hint}) {
   return h('p.alert', {role: 'alert'},
     h('b', message.charAt(0).toUpperCase() + message.slice(1) + '.'), ' ', hint, ' ', code && h('code', code));
 }
+
+export const isPartial = ({silent, errors}) => silent.length + errors.length > 0;
+export const asOf = ({asOfMs}) => note(`as of ${format.clock(asOfMs)} UTC`);
 
 /** Warns that the result of a request to the brokers lacks some of them. */
 export const silence = ({silent, errors}) => h('div.alerts', errors.map((message) => failure({message})),
@@ -80,6 +133,9 @@ export const rangeChoice = (seconds) => choice('seconds', seconds, [[60, '1 min'
 /** A column of text, and one of numbers. A cell is computed from its value and its row. */
 export const column = (head, key, cell = format.text) => ({head, key, cell, classes: ''});
 export const numbers = (head, key, cell = format.count) => ({head, key, cell, classes: '.number'});
+
+/** A column of names, which wrap instead of pushing the other columns out of view. */
+export const names = (head, key, cell = format.text) => ({head, key, cell, classes: '.name'});
 
 /** A column that narrow screens leave out. */
 export const wide = (shown) => ({...shown, classes: shown.classes + '.wide'});
@@ -102,13 +158,15 @@ export function table(columns, rows, empty, sort) {
 
 export const PAGE_LENGTH = 50;
 
+/** A link to another page of the view, which is disabled without changes to the parameters. */
+export const step = (label, changes) => h('a.button', {href: Boolean(changes) && hrefWith(changes)}, label);
+
 export function pager(skip, shown, found) {
-  const step = (label, to, isPossible) => h('a.button', {href: isPossible && hrefWith({skip: to})}, label);
   return (skip > 0 || shown < found) && h('div.bar.pager',
     note(`${format.count(Math.min(skip + 1, found))} to ${format.count(Math.min(skip + shown, found))} ` +
       `of ${format.count(found)}`),
-    h('div.tools', step('Previous', Math.max(0, skip - PAGE_LENGTH), skip > 0),
-      step('Next', skip + shown, skip + shown < found)));
+    h('div.tools', step('Previous', skip > 0 && {skip: Math.max(0, Math.min(skip, found) - PAGE_LENGTH)}),
+      step('Next', skip + shown < found && {skip: skip + shown})));
 }
 
 /** A table of rows that the page has all of, in pages. */
@@ -119,4 +177,4 @@ export function pagedTable(columns, rows, empty) {
 }
 
 /** The column of the broker, if the rows are of several. */
-export const brokerColumn = (rows) => rows.some((row) => row.broker !== rows[0].broker) && column('Broker', 'broker');
+export const brokerColumn = (rows) => rows.some((row) => row.broker !== rows[0].broker) && names('Broker', 'broker');

@@ -40,16 +40,21 @@ export function hexDump(body) {
   return lines.join('\n');
 }
 
-/** Indents JSON, or returns null for other text. It keeps the tokens: parsing would round integers of 64 bits. */
-export function indentJson(json) {
+/**
+ * Indents JSON or its start, or returns null for other text. It keeps the tokens: parsing would round integers of
+ * 64 bits.
+ */
+export function indentJson(json, isCut = false) {
   try {
     JSON.parse(json);
   } catch {
-    return null;
+    if (!isCut || !/^\s*(\[\s*[[{"\d-]|{\s*")/.test(json)) {
+      return null;
+    }
   }
   let depth = 0;
   const newLine = (change) => '\n' + '  '.repeat(Math.min(depth += change, 32));
-  return json.replace(/"(?:[^"\\]|\\.)*"|\[\s*]|{\s*}|[[\]{},:]|\s+/g, (token) => {
+  return json.replace(/"(?:[^"\\]|\\.)*"?|\[\s*]|{\s*}|[[\]{},:]|\s+/g, (token) => {
     switch (token) {
       case '{': case '[': return token + newLine(1);
       case '}': case ']': return newLine(-1) + token;

@@ -1,7 +1,7 @@
 // The latencies of a broker by stage.
 
 import {api, hrefWith} from './api.js';
-import {card, choice, column, h, heading, link, note, numbers, rangeChoice, table, wide} from './dom.js';
+import {card, choice, column, h, heading, link, note, numbers, rangeChoice, staleIf, table, wide} from './dom.js';
 import * as format from './format.js';
 import {nanosAxis, percentileAxis, plot, timeAxis} from './plot.js';
 
@@ -37,6 +37,7 @@ export async function latency({broker, window = 10, seconds = 60, stage: selecte
       name === WHOLE ? 'received to sent' : name));
   const period = window === '0' ? 'since the start of the broker' : data.fromMs &&
     `${format.clock(data.fromMs)} to ${format.clock(data.toMs)} UTC`;
+  const isSilent = status.silent.includes(data.broker);
   const overTime = (title, history, series) =>
     card(title, null, plot(title, series, timeAxis(history), nanosAxis(series)));
 
@@ -44,14 +45,14 @@ export async function latency({broker, window = 10, seconds = 60, stage: selecte
     heading('Latency by stage',
       status.brokers.length > 1 && choice('broker', data.broker, status.brokers.map((name) => [name, name])),
       choice('window', window, [[10, 'Last 10 s'], [60, 'Last minute'], [0, 'Since start']])),
-    card('Median of each stage', note(period), medianBar(data.stages)),
-    h('div.grid.uneven',
+    staleIf(isSilent, card('Median of each stage', note(period), medianBar(data.stages))),
+    staleIf(isSilent, h('div.grid.uneven',
       card('Percentiles', null, plot('Percentiles', curves, percentileAxis(curves), nanosAxis(curves), 'tall')),
       card('Time since the previous stage', null, table([
         column('Stage', 'stage', stageLink), wide(numbers('Samples', 'count')),
         numbers('p50', 'p50Ns', format.nanos), numbers('p99', 'p99Ns', format.nanos),
         wide(numbers('p99.9', 'p999Ns', format.nanos)), numbers('Max', 'maxNs', format.nanos),
-      ], data.stages, NO_SAMPLES))),
+      ], data.stages, NO_SAMPLES)))),
     h('div.bar', h('h2', 'Each second'), rangeChoice(seconds)),
     h('div.grid', overTime('p50', data.p50, medians), overTime('p99', data.p99, tails)),
   ];

@@ -1,15 +1,18 @@
 // Stored messages of a topic, and their bodies as text, hex, JSON or SBE.
 
-import {api, href} from './api.js';
-import {badge, failure, field, h, heading, link, note, silence} from './dom.js';
+import {api, href, offsetHref} from './api.js';
+import {badge, failure, field, h, heading, isPartial, link, note, silence, step} from './dom.js';
 import * as format from './format.js';
 import {follow} from './tail.js';
 
 const PREVIEW_LENGTH = 200;
+// Text can have some separators, or letters of another encoding.
+const MAX_ODD_SHARE = 0.1;
+const FIX_SEPARATOR = '\x01';
 
 export async function messages(parameters, status) {
-  const {topic, key, id, tag, sql, time, queue, offset, before, broker, count = 25} = parameters;
-  const isLive = Boolean(parameters.live) && !(key || id || time || offset || before);
+  const {topic, key, id, tag, sql, time, queue, offset, before, older, newer, broker, count = 25} = parameters;
+  const isLive = Boolean(parameters.live) && !(key || id || time || offset || before || older || newer);
   const load = () => api('messages', parameters);
   const render = (answer) => list(answer, {...parameters, count, isLive}, status);
   const input = (name, value, attributes) => h('input', {name, value, ...attributes});
@@ -21,10 +24,11 @@ export async function messages(parameters, status) {
     h('form.card', input('topic', topic, {type: 'hidden'}), isLive && input('live', 1, {type: 'hidden'}),
       field('Key', input('key', key)), field('Tag', input('tag', tag)), field('Id', input('id', id)),
       field('SQL filter', input('sql', sql, {placeholder: 'qty > 100'})),
-      field('Start time (end time with a key)', input('time', time, {placeholder: format.instant(Date.now())})),
-      status.brokers.length > 1 && field('Broker', h('select', {name: 'broker'}, ['', ...status.brokers].map((name) =>
-        h('option', {value: name, selected: name === broker}, name || 'all')))),
-      field('Queue', number('queue', queue, 'all')), field('From offset', number('offset', offset, 'newest')),
+      field('From time (with a key: to)', input('time', time, {placeholder: format.instant(Date.now())})),
+      (status.brokers.length > 1 || Boolean(broker)) && field('Broker', h('select', {name: 'broker'},
+        [...new Set(['', ...status.brokers, broker ?? ''])].map((name) =>
+          h('option', {value: name, selected: name === broker}, name || 'all')))),
+      field('Queue', number('queue', queue, 'all')), field('From offset', input('offset', offset, {placeholder: 'newest'})),
       field('Count', number('count', count)), h('button', 'Show')),
     isLive ? await follow(load, render) : await load().then(render, failure),
   ];
@@ -32,64 +36,94 @@ export async function messages(parameters, status) {
 
 function list(answer, parameters, status) {
   const {messages: found, stored, bounds} = answer.result;
-  const isFromStart = stored !== null && (parameters.offset || parameters.time);
+  const {offset, time, newer, order, isLive} = parameters;
+  const isForwards = stored !== null && Boolean(offset || time || newer);
+  // The pages of one search keep the order of its first.
+  const isOldestFirst = order ? order === 'oldest' : isForwards;
+  const isAlone = found.length === 1 && !isLive;
   return [silence(answer), bounds.map((bound) => h('p.alert.mild', bound)), h('section.card',
-    h('div.bar', h('h2', stored === null ? `${format.plural(found.length, 'message')} found` :
-      `${format.count(found.length)} of ${format.plural(stored, 'message')}`,
-    h('small', `${isFromStart ? 'oldest' : 'newest'} first, as of ${format.clock(answer.asOfMs)} UTC`)),
-    stored !== null && !parameters.isLive && steps(found, parameters)),
-    found.length === 0 ? h('p.empty', 'No message matches.') : [
+    h('div.bar', h('h2', summary(answer, parameters, isForwards),
+      h('small', `${isOldestFirst ? 'oldest' : 'newest'} first, as of ${format.clock(answer.asOfMs)} UTC`)),
+    !isLive && steps(answer.result, parameters, isOldestFirst)),
+    found.length === 0 ? h('p.empty', 'No message matches on this page.') : [
       h('div.titles', h('span', 'Stored (UTC)'), h('span', 'Queue and offset'), h('span.key', 'Key'),
         h('span.tag', 'Tag'), h('span.body', 'Body')),
-      found.map((message) => entry(message, found.length === 1 && !parameters.isLive, status.brokers.length > 1)),
+      (isOldestFirst === isForwards ? found : found.toReversed())
+        .map((message) => entry(message, isAlone, status.brokers.length > 1)),
     ])];
 }
 
-/** Offsets count in one queue only, so only a page of one queue has neighbours. */
-function steps(found, {topic, queue, tag, sql, count}) {
-  if (!queue || found.length === 0 || found.some(({broker}) => broker !== found[0].broker)) {
-    return found.length > 0 && note('Choose a queue to page through it.');
+function summary(answer, {tag, sql}, isForwards) {
+  const {messages: found, stored, hasMore, bounds} = answer.result;
+  if (stored === null) {
+    return `${format.plural(found.length, 'message')} found`;
   }
-  const offsets = found.map(({offset}) => offset);
-  const step = (label, place, isPossible) => h('a.button',
-    {href: isPossible && href('messages', {topic, broker: found[0].broker, queue, tag, sql, ...place, count})}, label);
-  const first = Math.min(...offsets);
-  return h('div.tools',
-    step('Older', tag || sql ? {before: first} : {offset: Math.max(0, first - count)}, first > 0),
-    step('Newer', {offset: Math.max(...offsets) + 1}, true));
+  if (!tag && !sql) {
+    return `${format.count(found.length)} of ${format.plural(stored, 'message')}`;
+  }
+  const side = isForwards ? 'newer' : 'older';
+  const isOpen = answer.result[side] !== null || isPartial(answer) || bounds.length > 0;
+  return `${format.plural(found.length, 'matching message')}; ` +
+    (hasMore ? `${side} ones match too` : isOpen ? `${side} ones may match` : `no ${side} one matches`);
+}
+
+function steps({stored, older, newer, after}, parameters, isOldestFirst) {
+  if (stored === null) {
+    return Boolean(after || parameters.after) &&
+      h('div.tools', step('Older', after && {after}), step('Newest', parameters.after && {after: ''}));
+  }
+  const reset = {offset: '', time: '', before: '', older: '', newer: '', order: isOldestFirst ? 'oldest' : 'newest'};
+  return h('div.tools', step('Older', older && {...reset, older}), step('Newer', newer && {...reset, newer}));
 }
 
 /** The body of a message as bytes and as text, and an element with its start. */
 export function bodyOf(message) {
   const body = Uint8Array.from(atob(message.bodyBase64), (character) => character.charCodeAt(0));
   const text = new TextDecoder().decode(body, {stream: body.length < message.length});
-  const isText = !/[\ufffd\0-\x08]/.test(text);
-  const start = message.sbe?.fields?.replace(/\s+/g, ' ') ?? (isText ? text : format.hexPairs(body.subarray(0, 64)));
+  const isFix = text.startsWith('8=FIX') && text.includes(FIX_SEPARATOR);
+  const oddCount = text.match(/\ufffd|[^\P{Cc}\t\n\r]/gu)?.length ?? 0;
+  const isText = isFix || !text.includes('\0') && oddCount <= MAX_ODD_SHARE * text.length;
+  const start = message.sbe?.fields?.replace(/\s+/g, ' ') ??
+    (isFix ? text.replaceAll(FIX_SEPARATOR, '|') : isText ? text : format.hexPairs(body.subarray(0, 64)));
   const preview = h('code', message.sbe && badge('info', message.sbe.template),
     format.printable(start.slice(0, PREVIEW_LENGTH)));
-  return {body, text, isText, preview};
+  return {body, text, isText, isFix, preview};
 }
 
 function entry(message, isOpen, hasBroker) {
-  const {body, text, isText, preview} = bodyOf(message);
+  const cell = (kind, text) => h('span.' + kind, {title: format.printable(text)}, format.printable(text));
   const details = h('details.message', {open: isOpen}, h('summary',
     h('time', format.instant(message.storeTimestampMs)),
-    h('span.place', `${hasBroker ? message.broker + ' ' : ''}queue ${message.queue} #${message.offset}`),
-    h('span.key', format.printable(message.key)), h('span.tag', format.printable(message.tag)), preview));
-  details.addEventListener('toggle', () => details.append(content(message, body, text, isText)), {once: true});
+    cell('place', `${hasBroker ? message.broker + ' ' : ''}queue ${message.queue} #${message.offset}`),
+    cell('key', message.key), cell('tag', message.tag), bodyOf(message).preview));
+  details.addEventListener('toggle', async () => details.append(content(await whole(message))), {once: true});
   return details;
 }
 
-function content(message, body, text, isText) {
-  const {topic, broker, queue, offset, sbe} = message;
-  const json = format.indentJson(text);
+/** The messages of a page share its bytes, so one that was cut is loaded alone. */
+async function whole(message) {
+  const {topic, broker, queue, offset, position, length, bodyBase64, sbe, lacksProperties} = message;
+  if (atob(bodyBase64).length === length && !sbe?.error && !lacksProperties) {
+    return message;
+  }
+  const alone = await api('messages', {topic, broker, queue, offset: 'offset:' + offset, count: 1})
+    .then(({result}) => result.messages[0], () => null);
+  return alone?.position === position ? alone : message;
+}
+
+function content(message) {
+  const {broker, sbe} = message;
+  const {body, text, isText, isFix} = bodyOf(message);
+  const isCut = body.length < message.length;
+  const json = format.indentJson(text, isCut);
   const plain = [['Text', () => text], ['Hex', () => format.hexDump(body)]];
   const forms = [
     sbe && ['SBE', () => sbe.error ? `Not decoded: ${sbe.error}.` : format.indentJson(sbe.fields) ?? sbe.fields],
     json !== null && ['JSON', () => json],
+    isFix && ['FIX', () => text.replaceAll(FIX_SEPARATOR, '\n')],
     ...isText ? plain : plain.toReversed(),
   ].filter(Boolean);
-  const shown = h('pre');
+  const shown = h('pre', {tabindex: 0});
   const buttons = forms.map(([name, render]) => {
     const button = h('button', name);
     button.addEventListener('click', () => {
@@ -106,9 +140,8 @@ function content(message, body, text, isText) {
     ['Length', format.plural(message.length, 'byte')], ...Object.entries(message.properties ?? {})];
   return h('div.content',
     h('div', h('div.bar', h('div.choice', buttons),
-      link(href('messages', {topic, broker, queue, offset, count: 1}), 'Only this message')), shown,
-    body.length < message.length && note(`The first ${format.count(body.length)} of ` +
-      `${format.count(message.length)} bytes. A page with fewer messages shows more, up to 256 KiB.`)),
+      link(offsetHref(message, 1), 'Only this message')), shown,
+    isCut && note(`The first ${format.count(body.length)} of ${format.count(message.length)} bytes.`)),
     h('dl', facts.filter(([, value]) => value !== '')
       .map(([name, value]) => [h('dt', format.printable(name)), h('dd', format.printable(value))])));
 }

@@ -1,7 +1,9 @@
 // The live tables of a topic's last values and of its waiting delayed messages.
 
-import {api, href, hrefWith} from './api.js';
-import {brokerColumn, card, column, failure, h, heading, link, note, numbers, silence, table, wide} from './dom.js';
+import {api, href, offsetHref} from './api.js';
+import {
+  brokerColumn, card, column, failure, h, heading, link, note, numbers, silence, step, table, wide,
+} from './dom.js';
 import * as format from './format.js';
 import {bodyOf} from './messages.js';
 
@@ -16,11 +18,11 @@ const messageColumns = (rows) => [
 
 /** A failure takes the place of the table only, so that the search can be corrected. */
 function view(resource, title, render) {
-  return async ({topic, search = '', time}) => [
+  return async ({topic, search = '', time, after}) => [
     heading([link(href('topics'), 'Topics'), ' / ', link(href('topic', {name: topic}), topic), ' / ' + title],
       h('input', {type: 'search', name: 'search', value: search, placeholder: 'Key contains  /', 'aria-label': 'Key'})),
-    await api(resource, {topic, search, time})
-      .then((answer) => [silence(answer), render(answer, {topic, search, time})], failure),
+    await api(resource, {topic, search, time, after})
+      .then((answer) => [silence(answer), render(answer, {topic, search, time, after})], failure),
   ];
 }
 
@@ -30,27 +32,25 @@ export const values = view('values', 'Last values', ({result: {rows, found}, asO
   table([
     ...messageColumns(rows),
     wide(numbers('Offset', 'offset', (offset, {broker, queue}) =>
-      link(href('messages', {topic, broker, queue, offset, count: 1}), format.count(offset)))),
+      link(offsetHref({topic, broker, queue, offset}, 1), format.count(offset)))),
     numbers('Age', 'storeTimestampMs', (storedMs) => format.millis(Math.max(0, asOfMs - storedMs))),
   ], rows, search ? 'No key matches.' : 'No key has a value.')));
 
-export const delayed = view('delayed', 'Delayed messages', ({result, asOfMs}, {search, time}) => {
-  const {rows, nextDueTimestampMs: nextMs} = result;
-  const isPart = Boolean(time) || nextMs !== null;
+export const delayed = view('delayed', 'Delayed messages', ({result, asOfMs}, {search, time, after}) => {
+  const {rows} = result;
+  const isLater = Boolean(time || after);
+  const isPart = isLater || result.after !== null;
   return card(format.plural(rows.length, 'waiting message') + (isPart ? ' on this page' : ''), null,
     table([
       numbers('Due in', 'dueTimestampMs', (dueMs) => format.millis(Math.max(0, dueMs - asOfMs))),
       wide(column('Due (UTC)', 'dueTimestampMs', format.instant)), ...messageColumns(rows),
-    ], rows, search || isPart ? 'No message matches.' : 'No message waits.'),
-    isPart && steps(time, nextMs));
+    ], rows, search || isPart ? `No message matches${isPart ? ' on this page' : ''}.` : 'No message waits.'),
+    isPart && steps(result, isLater));
 });
 
-/** Pages start at a time, so the next one skips the rest of a millisecond that fills a whole page. */
-function steps(time, nextMs) {
-  const isCrowded = nextMs === Number(time);
+function steps({after, crowded, nextDueTimestampMs: nextMs}, isLater) {
   return h('div.bar.pager',
-    note(nextMs === null ? 'No later message matches.' : `The search stopped at ${format.instant(nextMs)}.`,
-      isCrowded && ' Further messages of that millisecond are left out: search by key.'),
-    h('div.tools', h('a.button', {href: Boolean(time) && hrefWith({time: ''})}, 'First'),
-      h('a.button', {href: nextMs !== null && hrefWith({time: isCrowded ? nextMs + 1 : nextMs})}, 'Later')));
+    note(after === null ? 'No later message matches.' : `The next page starts at ${format.instant(nextMs)}.`,
+      crowded && ' Further messages of the millisecond before are left out: a broker has too many to search.'),
+    h('div.tools', step('First', isLater && {time: '', after: ''}), step('Later', after && {time: '', after})));
 }

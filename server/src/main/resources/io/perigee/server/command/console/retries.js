@@ -1,7 +1,7 @@
 // The messages that a group has failed on: waiting retries, and dead letters with their resend.
 
 import {api, href} from './api.js';
-import {badge, card, failure, figure, h, heading, link, note, numbers, silence, wide} from './dom.js';
+import {badge, card, confirmation, h, heading, link, note, numbers, replace, silence, sumFigure, wide} from './dom.js';
 import * as format from './format.js';
 
 export const FAILED_COLUMNS = [
@@ -10,9 +10,10 @@ export const FAILED_COLUMNS = [
     count > 0 ? link(href('resend', {group: name}), badge('bad', format.count(count))) : format.count(count)),
 ];
 
-export const failedFigures = ({group, waitingRetries, deadLetters}) => [
-  figure('Waiting retries', format.count(waitingRetries)),
-  figure('Dead letters', format.count(deadLetters), deadLetters > 0 && link(href('resend', {group}), 'Show or resend')),
+export const failedFigures = ({group, waitingRetries, deadLetters}, isPart) => [
+  sumFigure(isPart, 'Waiting retries', format.count(waitingRetries)),
+  sumFigure(isPart, 'Dead letters', format.count(deadLetters),
+    deadLetters > 0 && link(href('resend', {group}), 'Show or resend')),
 ];
 
 export async function resend({group}, status) {
@@ -20,17 +21,11 @@ export async function resend({group}, status) {
   const {deadLetters, queues} = answer.result;
   const topic = '%DLQ%' + group;
   const hasTopic = deadLetters !== 0 || queues.some((queue) => queue.topic === topic);
-  const apply = h('button.danger', {disabled: !status.mayWrite || deadLetters === 0}, 'Resend now');
   const title = deadLetters === null ? 'Dead letters' : format.plural(deadLetters, 'dead letter');
-  const offer = card(title, hasTopic && link(href('messages', {topic}), 'Show the messages'), h('div.bar.pager',
-    note(status.mayWrite ?
-      `Only ${group} gets them again, the oldest first and with all its retries. They also stay in ${topic}.` :
-      'Read-only. To resend, start the console with --allow-writes, and open the link that it prints.'), apply));
-  apply.addEventListener('click', () => {
-    apply.disabled = true;
-    api('resend', {group}, 'POST').then(
-      (done) => offer.replaceWith(...outcome(group, done)), (error) => offer.after(failure(error)));
-  });
+  const offer = card(title, hasTopic && link(href('messages', {topic}), 'Show the messages'), confirmation(status,
+    `Only ${group} gets them again, the oldest first and with all its retries. They also stay in ${topic}.`,
+    'Resend now', async () => replace(offer, ...outcome(group, await api('resend', {group}, 'POST'))),
+    deadLetters !== 0));
   return [
     heading([link(href('groups'), 'Groups'), ' / ', link(href('group', {name: group}), group), ' / Dead letters']),
     silence(answer), offer,

@@ -1,6 +1,6 @@
 // Keeps a list of the newest messages current.
 
-import {badge, failure, h, note} from './dom.js';
+import {badge, failure, h, keepFocus, note, staleIf} from './dom.js';
 
 const PAUSE_MS = 2000;
 
@@ -11,9 +11,8 @@ const PAUSE_MS = 2000;
 export async function follow(load, render) {
   const problem = h('div.problem');
   const content = h('div');
-  const element = h('div.live',
-    note(badge('good', 'live'), ` The newest messages, every ${PAUSE_MS / 1000} s. An open message pauses the list.`),
-    problem, content);
+  const element = h('div.live', note(badge('good', 'live'), badge('warn', 'paused'),
+    ` The newest messages, every ${PAUSE_MS / 1000} s. An open message pauses the list.`), problem, content);
   const isPaused = () => content.querySelector('details[open]') !== null;
 
   async function update() {
@@ -21,10 +20,11 @@ export async function follow(load, render) {
       const answer = await load();
       problem.replaceChildren();
       if (!isPaused()) {
-        content.replaceChildren(...h('div', render(answer)).childNodes);
+        keepFocus(content, () => staleIf(false, content).replaceChildren(...h('div', render(answer)).childNodes));
       }
     } catch (error) {
       problem.replaceChildren(failure(error));
+      staleIf(true, content);
     }
   }
 

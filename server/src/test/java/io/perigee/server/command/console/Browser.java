@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 
 import static io.perigee.server.command.console.ConsoleFixture.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 /**
@@ -29,13 +30,18 @@ import static org.junit.jupiter.api.Assumptions.abort;
  */
 final class Browser implements AutoCloseable
 {
+    static final String TAB = "\ue004";
+    static final String ENTER = "\ue007";
+
+    /** {@code scripts/test} sets it, so that no test in a browser is skipped. */
+    private static final boolean IS_REQUIRED = Boolean.getBoolean("browser.required");
     private static final Pattern STARTED = Pattern.compile("successfully on port (\\d+)");
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Process driver;
     private String address;
 
-    /** Skips the test if Chromium is not installed. */
+    /** Skips the test if Chromium is neither installed nor required. */
     Browser(final Path directory) throws IOException
     {
         final Map<String, Object> options = Map.of("binary", find("chromium"), "args", flags(directory));
@@ -69,6 +75,49 @@ final class Browser implements AutoCloseable
         run("document.querySelector('main').ariaBusy = true; location.hash = arguments[0];" +
             "dispatchEvent(new Event('hashchange'))", "#/" + view);
         awaitText("main[aria-busy=false]", parts);
+    }
+
+    /** Take a step that changes the address, and wait for the new view. */
+    void navigate(final Runnable step)
+    {
+        run("window.hasMoved = false; addEventListener('hashchange', () => hasMoved = true, {once: true})");
+        step.run();
+        awaitTrue("hasMoved && document.querySelector('main').ariaBusy === 'false'");
+    }
+
+    /** Continue in a new tab, and close the old one. */
+    void openTab(final String url)
+    {
+        final String tab = post("/window/new", Map.of("type", "tab")).get("handle").asString();
+        send(HttpRequest.newBuilder(URI.create(address + "/window")).DELETE());
+        post("/window", Map.of("handle", tab));
+        open(url);
+    }
+
+    void awaitTrue(final String expression)
+    {
+        await(() -> run("return [Boolean(" + expression + "), document.body.innerText]"),
+            (result) -> result.get(0).asBoolean());
+    }
+
+    List<String> texts(final String selector)
+    {
+        return run("return [...document.querySelectorAll(arguments[0])].map((it) => it.textContent)", selector)
+            .valueStream().map(JsonNode::asString).toList();
+    }
+
+    /** Press a key, wherever the focus is. */
+    void press(final String key)
+    {
+        post("/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions",
+            List.of(Map.of("type", "keyDown", "value", key), Map.of("type", "keyUp", "value", key))))));
+    }
+
+    /** The name or else the text of the element that has the focus. */
+    String focused()
+    {
+        return run("const it = document.activeElement; return it === document.body ? '' : it.name || it.textContent")
+            .asString();
     }
 
     JsonNode run(final String script, final Object... arguments)
@@ -154,6 +203,7 @@ final class Browser implements AutoCloseable
             .filter(Files::isExecutable).map(Path::toString).findFirst().orElseGet(() ->
             {
                 final String reason = "The console is not tested in a browser: " + program + " is not on the PATH.";
+                assertFalse(IS_REQUIRED, reason);
                 System.out.println(reason);
                 return abort(reason);
             });

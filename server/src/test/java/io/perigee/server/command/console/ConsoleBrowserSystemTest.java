@@ -56,8 +56,9 @@ class ConsoleBrowserSystemTest
             .set(BrokerContext.ADMIN_TOKEN, TOKEN));
         fixture.send(0, new Message("orders", "", "sbe", Orders.order(ABOVE_DOUBLE, "AAPL", 100, "desk-7").array()));
         fixture.send(0, new Message("orders", "", "json", ("{\"id\":" + ABOVE_DOUBLE + "}").getBytes(UTF_8)));
-        final Message hostile = new Message("orders", MARKUP, MARKUP, (MARKUP + '\u202e').getBytes(UTF_8));
-        hostile.putUserProperty(MARKUP, MARKUP);
+        final Message hostile =
+            new Message("orders", "t" + MARKUP, "k" + MARKUP, (MARKUP + '\u202e').getBytes(UTF_8));
+        hostile.putUserProperty("n" + MARKUP, "v" + MARKUP);
         fixture.send(0, hostile);
         fixture.createGroup("risk", "orders", 2);
     }
@@ -198,7 +199,7 @@ class ConsoleBrowserSystemTest
     {
         browser.show("messages?topic=orders&queue=0&offset=2");
         browser.awaitText("pre", MARKUP + "\\u202e");
-        browser.awaitText("dl", "Keys\n" + MARKUP, "Tag\n" + MARKUP, MARKUP + "\n" + MARKUP);
+        browser.awaitText("dl", "Keys\nk" + MARKUP, "Tag\nt" + MARKUP, "n" + MARKUP + "\nv" + MARKUP);
         assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
         assertEquals("Perigee", browser.run("return document.title").asString());
     }
@@ -212,14 +213,14 @@ class ConsoleBrowserSystemTest
             browser.show("group?name=risk", "no members");
             browser.click("Reset offsets");
             browser.type("to", "earliest\n");
-            browser.awaitText("main", "will reread 2 messages and skip 0", "Read-only");
+            browser.awaitText("main", "will reread up to 2 messages and skip no message", "read-only");
             assertTrue(browser.run("return document.querySelector('.danger').disabled").asBoolean());
         }
 
         browser.open(fixture.console.link());
         browser.awaitText("#status", "may make changes");
         assertEquals("#/", browser.run("return location.hash").asString());
-        browser.show("reset?group=risk&topic=orders&to=latest", "will reread 0 messages and skip 1");
+        browser.show("reset?group=risk&topic=orders&to=latest", "will reread no message and skip up to 1 message");
         assertEquals(2, committedOffset());
         browser.click("Reset now");
         browser.awaitText(".figure", "Lag\n0");
@@ -276,7 +277,7 @@ class ConsoleBrowserSystemTest
             admin.createTopic("prices", 1);
             admin.keepLastValues("prices", 200, 1024);
         }
-        fixture.send(0, new Message("prices", MARKUP, MARKUP, (MARKUP + '\u202e').getBytes(UTF_8)));
+        fixture.send(0, new Message("prices", "t" + MARKUP, "a" + MARKUP, (MARKUP + '\u202e').getBytes(UTF_8)));
         for (int i = 100; i < 210; i++)
         {
             fixture.send(0, new Message("prices", "", "fx." + i, "1.0841".getBytes(UTF_8)));
@@ -299,11 +300,12 @@ class ConsoleBrowserSystemTest
         browser.awaitText("main", "No message waits");
         for (int i = 0; i <= 100; i++)
         {
-            final Message message = new Message("quotes", MARKUP, "order-" + i, MARKUP.getBytes(UTF_8));
+            final Message message =
+                new Message("quotes", "t" + MARKUP, "order-" + i, ("b" + MARKUP).getBytes(UTF_8));
             message.setDelayTimeSec(3600 + i);
             fixture.send(0, message);
         }
-        browser.awaitText("main", "100 waiting messages on this page", MARKUP);
+        browser.awaitText("main", "100 waiting messages on this page", "t" + MARKUP, "b" + MARKUP);
         assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
 
         browser.click("Later");

@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
@@ -11,6 +12,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.JournalContext;
+import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
@@ -24,6 +26,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -45,6 +48,7 @@ final class ConsoleFixture implements AutoCloseable
     final PerigeeServer server;
     final PerigeeClient client;
     final ConsoleServer console;
+    private final List<PerigeeServer> brokers = new ArrayList<>();
     private final DefaultMQProducer producer = new DefaultMQProducer("console-test");
 
     record Response(int status, String head, String body)
@@ -63,11 +67,29 @@ final class ConsoleFixture implements AutoCloseable
         console = openConsole(true);
     }
 
+    /** A further broker of this cluster, which is closed with it. */
+    PerigeeServer addBroker(final String name, final Path data, final PerigeeServerContext context)
+    {
+        final PerigeeServer broker = PerigeeServer.launch(context.set(JournalContext.DIRECTORY, data)
+            .set(PerigeeServerContext.NAMESERVERS, server.nameServer()).set(BrokerContext.NAME, name)
+            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF));
+        brokers.add(broker);
+        return broker;
+    }
+
+    /** Wait until the console has the figures of some brokers, and no fault. */
+    void awaitHealthy(final int brokerCount)
+    {
+        await(() -> get("status"),
+            (status) -> brokerCount == status.get("brokers").size() && status.get("faults").isEmpty());
+    }
+
     ConsoleServer openConsole(final boolean areWritesAllowed)
     {
         final ConsoleServer opened = new ConsoleServer("127.0.0.1", 0, "--port",
             new AccessRules("127.0.0.1", List.of("ops.example"), areWritesAllowed),
-            new SbeSchemas(List.of(Orders.SCHEMA)), LoginToken.inLinkOnly(), null);
+            new SbeSchemas(List.of(Orders.SCHEMA, Orders.SCHEMA.resolveSibling("every-type.xml"))),
+            LoginToken.inLinkOnly(), null);
         opened.connect(new ClientContext().nameServers(server.nameServer()));
         return opened;
     }
@@ -99,13 +121,23 @@ final class ConsoleFixture implements AutoCloseable
 
     SendResult send(final int queueId, final Message message) throws Exception
     {
-        return producer.send(message, new MessageQueue(message.getTopic(), "b0", queueId));
+        return send("b0", queueId, message);
+    }
+
+    SendResult send(final String broker, final int queueId, final Message message) throws Exception
+    {
+        return producer.send(message, new MessageQueue(message.getTopic(), broker, queueId));
     }
 
     /** Leave a group without members at an offset of all queues of a topic. */
     void createGroup(final String group, final String topic, final long offset)
     {
-        try (Subscriber member = client.addSubscriber(new Subscription().topic(topic).group(group)))
+        createGroup("b0", group, topic, offset);
+    }
+
+    void createGroup(final String broker, final String group, final String topic, final long offset)
+    {
+        try (Subscriber member = client.addSubscriber(new Subscription().broker(broker).topic(topic).group(group)))
         {
             member.awaitConnected(TIMEOUT);
             for (int queueId = 0; queueId < member.queueCount(topic); queueId++)
@@ -161,6 +193,6 @@ final class ConsoleFixture implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(console, producer::shutdown, client, server);
+        CloseHelper.closeAll(console, producer::shutdown, client, () -> CloseHelper.closeAll(brokers), server);
     }
 }

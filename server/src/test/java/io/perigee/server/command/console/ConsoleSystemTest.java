@@ -55,7 +55,7 @@ class ConsoleSystemTest
     {
         fixture = new ConsoleFixture(directory, new PerigeeServerContext()
             .topic("orders", 2).topic("large", 1).topic("headers", 1).topic("tagged", 2).topic("long", 1)
-            .topic("wide", MessagePage.MAX_QUEUES + 1));
+            .topic("wide", QueueBrowse.MAX_QUEUES + 1));
         for (int i = 0; i < 10; i++)
         {
             SENT.add(fixture.send(i % 2, new Message("orders", "", "k" + i % 3, ("m" + i).getBytes(UTF_8))));
@@ -76,7 +76,7 @@ class ConsoleSystemTest
         assertEquals("m9 m8 m7", bodies("count=3"));
         assertEquals("m8 m6", bodies("count=2&queue=0&broker=b0"));
         assertEquals("m3 m5", bodies("count=2&queue=1&offset=1"));
-        assertEquals("", bodies("queue=1&offset=99"));
+        assertEquals("", bodies("queue=1&offset=5"));
         assertEquals("m0 m1 m2", bodies("count=3&time=-1h"));
         assertEquals("m7 m4 m1", bodies("key=k1"));
         assertEquals("", bodies("key=k1&time=-1h"));
@@ -176,7 +176,7 @@ class ConsoleSystemTest
         try (Publisher publisher = fixture.client.addPublisher("long", 0))
         {
             publisher.awaitConnected(ConsoleFixture.TIMEOUT);
-            for (int sent = 0; sent < MessagePage.MAX_SCANNED; publisher.poll())
+            for (int sent = 0; sent < QueueBrowse.MAX_SCANNED; publisher.poll())
             {
                 sent += publisher.offerBatch(publisher.topic(), 0, batch) > 0 ? batch.messageCount() : 0;
             }
@@ -185,11 +185,13 @@ class ConsoleSystemTest
 
         // Acknowledged messages can be read only after their dispatch.
         await(() -> fixture.get("messages?topic=long&count=1"),
-            (page) -> MessagePage.MAX_SCANNED + 1 == page.at("/result/stored").asLong(0));
+            (page) -> QueueBrowse.MAX_SCANNED + 1 == page.at("/result/stored").asLong(0));
         assertEquals("", bodies("long", "tag=rare"));
         assertTrue(bounds("topic=long&tag=rare").contains("Only 100000 messages"));
-        assertEquals("first", bodies("long", "tag=rare&before=" + MessagePage.MAX_SCANNED));
-        assertEquals("[]", bounds("topic=long&tag=rare&before=" + MessagePage.MAX_SCANNED));
+        final String older = fixture.get("messages?topic=long&tag=rare").at("/result/older").asString();
+        assertEquals("first", bodies("long", "tag=rare&older=" + older));
+        assertEquals("first", bodies("long", "tag=rare&before=" + QueueBrowse.MAX_SCANNED));
+        assertEquals("[]", bounds("topic=long&tag=rare&before=" + QueueBrowse.MAX_SCANNED));
     }
 
     @Test
@@ -251,7 +253,7 @@ class ConsoleSystemTest
         final String token = fixture.token();
         try (Admin admin = fixture.client.admin())
         {
-            for (final String target : List.of("latest 5", "earliest 0", "3 3", "-1h 0", "99 5"))
+            for (final String target : List.of("latest 5", "earliest 0", "3 3", "-1h 0", "5 5"))
             {
                 final long before = admin.committedOffset("risk", "orders", 1);
                 final long expected = Long.parseLong(target.split(" ")[1]);
@@ -268,6 +270,19 @@ class ConsoleSystemTest
                 assertEquals(expected, admin.committedOffset("risk", "orders", 1));
             }
         }
+    }
+
+    @Test
+    void shouldRefuseOffsetsThatNoPreviewOfTheTopicCanHave()
+    {
+        fixture.createGroup("desk", "orders", 2);
+        for (final String offsets : List.of("b0:1", "b0:1.6", "b0:1.1.1", "b0:.1.1", "b1:1.1", "b0:1.1,b1:1.1"))
+        {
+            assertPosted(400, "since the preview", "reset?group=desk&topic=orders&offsets=" + offsets);
+        }
+        assertPosted(400, "do not go together", "reset?group=desk&topic=orders&offsets=b0:1.1&to=0");
+        assertPosted(400, "past the end", "reset?group=desk&topic=orders&to=6");
+        assertEquals(6, fixture.get("group?name=desk").at("/result/lag").asInt());
     }
 
     @Test
