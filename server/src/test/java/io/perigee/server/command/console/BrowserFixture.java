@@ -5,6 +5,7 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.journal.JournalContext;
+import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServerContext;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +46,10 @@ abstract class BrowserFixture
     final void logIn()
     {
         browser.emulate(1280, 800, "light");
-        open(fixture.console.link());
+        if (!fixture.link().getAuthority().equals(browser.run("return location.host").asString()))
+        {
+            open(fixture.console.link());
+        }
     }
 
     @AfterEach
@@ -66,6 +70,7 @@ abstract class BrowserFixture
     final PerigeeServerContext broker()
     {
         return topics(new PerigeeServerContext().set(PerigeeServerContext.BROKER_PORT, 0)
+            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
             .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024).set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC));
     }
 
@@ -80,6 +85,7 @@ abstract class BrowserFixture
         browser.open("about:blank");
         browser.open(link);
         browser.awaitText("#status", "Log out");
+        browser.awaitText("main[aria-busy=false]");
     }
 
     /** Its tag, key and body differ, so that none can stand in for another. */
