@@ -15,6 +15,7 @@ import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.ServiceNames;
+import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedLink;
 import io.perigee.testkit.ServiceReplay;
@@ -43,6 +44,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -506,6 +508,28 @@ class ServiceTest extends ClientFixture
 
         passMs(11_000);
         assertEquals(List.of(Obstacle.HELD_BY_SERVICE), broker.admin().describeReplica().obstacles());
+    }
+
+    @Test
+    void shouldContinueToReadASnapshotAfterALongOutage()
+    {
+        final CountingService large = new CountingService();
+        large.paddingLength = 8 * MAX_MESSAGE_LENGTH;
+        runAndApply(large, "a").close();
+        running.clear();
+        network.settings(NetworkSettings.calm());
+        network.limitRate("10.0.1.1", MAX_MESSAGE_LENGTH);
+
+        final ServiceInstance instance = client.addService(NAMES.service(), inputs(), large);
+        passMs(5_000, instance::poll);
+        assertEquals(Role.STARTING, instance.role());
+        network.partition("10.0.1.1", broker.address(), MILLISECONDS.toNanos(3 * SLOW_MS));
+        passMs(2 * SLOW_MS, instance::poll);
+        network.heal();
+
+        // The whole snapshot takes 8 s.
+        passMs(7_000, instance::poll);
+        assertNotEquals(Role.STARTING, instance.role());
     }
 
     @Test

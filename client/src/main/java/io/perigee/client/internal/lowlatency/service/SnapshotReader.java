@@ -10,7 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Manifest;
 import io.perigee.protocol.ServiceNames;
 
-/** Reads one manifest, and then its chunks. */
+/** Reads one manifest, and then its chunks. It continues the chunks that an outage has interrupted. */
 final class SnapshotReader implements SubscriptionListener, AutoCloseable
 {
     private static final int CHUNK_LIMIT = 16;
@@ -24,6 +24,9 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
     private Subscriber.Position nextManifest;
     private byte[] bytes;
     private int length;
+    private long nextChunk;
+    /** Null unless an outage has interrupted this reader, or an earlier one whose manifest is not compared yet. */
+    private Part part;
     private long heardNs;
     private Outcome outcome = Outcome.READING;
 
@@ -38,8 +41,16 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         INTERRUPTED
     }
 
-    SnapshotReader(final ServiceSetup setup, final String broker, final long manifestOffset, final long nowNs)
+    // The first chunks of a snapshot.
+    record Part(Manifest manifest, byte[] bytes, int length, long nextChunk)
     {
+    }
+
+    /** @param part of the last reader; may be null. */
+    SnapshotReader(
+        final ServiceSetup setup, final String broker, final long manifestOffset, final Part part, final long nowNs)
+    {
+        this.part = part;
         this.setup = setup;
         this.broker = broker;
         this.heardNs = nowNs;
@@ -81,19 +92,26 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         }
         if (null != manifest && null == bytes)
         {
-            bytes = allocate(manifest.length());
+            beginChunks();
             nextManifest =
                 subscriber.position(subscriber.topicId(setup.names().progress()), ServiceNames.MANIFEST_QUEUE);
             subscriber.closeNow();
-            subscribe(setup.names().snapshots(), 0, manifest.firstChunk());
+            subscribe(setup.names().snapshots(), 0, nextChunk);
         }
 
         heardNs = count > 0 || ErrorCode.OK != fault() ? nowNs : heardNs;
-        if (nowNs - heardNs > 2 * setup.context().sessionTimeoutNs())
+        if (Outcome.READING == outcome && nowNs - heardNs > 2 * setup.context().sessionTimeoutNs())
         {
+            part = null == bytes ? part : new Part(manifest, bytes, length, nextChunk);
             end(Outcome.INTERRUPTED);
         }
         return count;
+    }
+
+    /** What the next reader may continue; null for nothing. */
+    Part part()
+    {
+        return part;
     }
 
     Outcome outcome()
@@ -145,6 +163,20 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
         return bytes;
     }
 
+    private void beginChunks()
+    {
+        nextChunk = manifest.firstChunk();
+        if (null != part && manifest.equals(part.manifest))
+        {
+            bytes = part.bytes;
+            length = part.length;
+            nextChunk = part.nextChunk;
+        }
+        // First, because the heap may have room for only one snapshot.
+        part = null;
+        bytes = null == bytes ? allocate(manifest.length()) : bytes;
+    }
+
     private byte[] allocate(final int byteCount)
     {
         try
@@ -182,6 +214,7 @@ final class SnapshotReader implements SubscriptionListener, AutoCloseable
             chunk.buffer().getBytes(chunk.bodyOffset(), bytes, length, chunk.bodyLength());
             length += chunk.bodyLength();
         }
+        nextChunk = chunk.queueOffset() + 1;
         if (chunk.queueOffset() == manifest.lastChunk())
         {
             final boolean isIntact = bytes.length == length && manifest.crc() == Manifest.crcOf(bytes, length);

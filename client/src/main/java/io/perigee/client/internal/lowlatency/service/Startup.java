@@ -51,6 +51,8 @@ final class Startup implements AutoCloseable
     private SavedState initialState;
     private SnapshotPublisher writer;
     private SnapshotReader reader;
+    /** Null unless the last reader was interrupted. */
+    private SnapshotReader.Part part;
     private Replica replica;
     private long manifestOffset;
     private long retryNs;
@@ -187,7 +189,11 @@ final class Startup implements AutoCloseable
                 session = new CallSession(setup.context(), broker, Connection.MASTER, () -> {}, (ended) -> {});
             case FOUNDING -> probe = setup.subscribe(setup.firstInputs(broker));
             case READING ->
-                reader = new SnapshotReader(setup, broker, manifestOffset, setup.context().nanoClock().nanoTime());
+            {
+                reader =
+                    new SnapshotReader(setup, broker, manifestOffset, part, setup.context().nanoClock().nanoTime());
+                part = null;
+            }
         }
     }
 
@@ -340,7 +346,11 @@ final class Startup implements AutoCloseable
                 return workCount;
             }
             case COMPLETE -> replica = new Replica(setup, broker, reader, queues.progress.maxOffset());
-            case INTERRUPTED -> enter(Stage.QUERYING);
+            case INTERRUPTED ->
+            {
+                part = reader.part();
+                enter(Stage.QUERYING);
+            }
             case DAMAGED, REMOVED ->
             {
                 damagedCount += SnapshotReader.Outcome.DAMAGED == reader.outcome() ? 1 : 0;
