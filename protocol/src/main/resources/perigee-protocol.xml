@@ -416,7 +416,7 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kind 4, and the first due time for kind 8"/>
     <field name="endTimestampMs" id="4" type="int64" description="Stored at this time or earlier; for kinds 1 and 2"/>
-    <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kinds 5 and 9"/>
+    <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kinds 5 and 9; for kind 8 the first log position among the messages of the first due time"/>
     <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset, 6 last value of a key, 7 list of last values, 8 list of delayed messages, 9 last values from an offset of a queue on, also of removed queues"/>
     <field name="topicId" id="7" type="int32" description="Not for kind 3"/>
     <field name="queueId" id="8" type="int32" description="For kinds 4, 5 and 9"/>
@@ -979,6 +979,9 @@
   <sbe:message name="SnapshotFetch" id="84" description="A slave asks for the identity of the log and its newest snapshot; answered by SnapshotPart or LogRefusal">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
+    <field name="position" id="3" type="int64" description="Of a snapshot that the slave has in part; -1 asks for the identity alone"/>
+    <field name="headerCrc" id="4" type="int32" description="Of that snapshot"/>
+    <field name="storedLengthBytes" id="5" type="int32" description="Of its content; 0 if the slave has none"/>
   </sbe:message>
 
   <sbe:message name="SnapshotPart" id="85" description="The next bytes of the identity and, after it, of the snapshot file">
@@ -987,7 +990,8 @@
     <field name="minPosition" id="3" type="int64" description="Start of the log"/>
     <field name="identityLengthBytes" id="4" type="int32"/>
     <field name="totalLengthBytes" id="5" type="int32" description="That of the identity if there is no snapshot"/>
-    <data name="bytes" id="6" type="bytes"/>
+    <field name="skippedLengthBytes" id="6" type="int32" description="Content after the header that the slave has, and that is left out"/>
+    <data name="bytes" id="7" type="bytes"/>
   </sbe:message>
 
   <sbe:message name="ReplicaRequest" id="86" description="Queries or changes the role of a broker, on the request lane; answered by ReplicaReply">

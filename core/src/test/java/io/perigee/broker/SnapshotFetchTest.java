@@ -91,7 +91,8 @@ class SnapshotFetchTest
     private void request()
     {
         replica.deliver(new SnapshotFetchEncoder().wrapAndApplyHeader(replica.buffer, 0, replica.header)
-            .sessionId(replica.sessionId).sequence(replica.nextSequence++).encodedLength());
+            .sessionId(replica.sessionId).sequence(replica.nextSequence++)
+            .position(0).headerCrc(0).storedLengthBytes(0).encodedLength());
         fixture.step(DELIVERY_AGENT);
     }
 

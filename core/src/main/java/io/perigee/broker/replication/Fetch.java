@@ -95,11 +95,12 @@ public final class Fetch implements AutoCloseable
     }
 
     /** Ask for the {@link #origin()}, in a session that has just been opened. */
-    void requestOrigin()
+    void requestOrigin(final StoredPart part)
     {
         origin = new Origin();
         limitPosition = -1;
-        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder).limit();
+        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
+            .position(part.position()).headerCrc(part.headerCrc()).storedLengthBytes(part.length()).limit();
     }
 
     /** Null until its headers have arrived. */

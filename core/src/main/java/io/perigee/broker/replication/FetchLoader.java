@@ -13,7 +13,6 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +31,7 @@ final class FetchLoader implements Duty
 {
     private static final int STRETCH_LENGTH = 1024 * 1024;
     private static final int AHEAD_LENGTH = 8 * STRETCH_LENGTH;
+    private static final long EXPIRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<SnapshotUpload> uploads = new ArrayList<>();
     private final Supplier<FetchSession[]> fetches;
@@ -39,7 +39,7 @@ final class FetchLoader implements Duty
     private final FetchRule rule;
     private final LogReader reader;
     private final RepairingReader repairing;
-    private final SnapshotStore snapshots;
+    private final ServedSnapshots snapshots;
     private final Position durable;
     private final Position shipped;
     private final int segmentLength;
@@ -64,7 +64,8 @@ final class FetchLoader implements Duty
         this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
         this.repairing = new RepairingReader(log, reader);
-        this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
+        this.snapshots = new ServedSnapshots(
+            new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY)));
         this.durable = ctx.positions().durable();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
     }
@@ -103,13 +104,13 @@ final class FetchLoader implements Duty
         reader.release();
         rule.onLoaded(open, nowNs);
         noteDisks(open, nowNs);
-        return workCount + upload(open);
+        return workCount + upload(open, nowNs);
     }
 
     @Override
     public long dueInNs(final long nowNs)
     {
-        long dueInNs = FOREVER;
+        long dueInNs = snapshots.isEmpty() ? FOREVER : EXPIRY_INTERVAL_NS;
         for (final FetchSession fetch : fetches.get())
         {
             final boolean isBehind = null == fetch.start || fetch.sentPosition < log.prefetchLimit();
@@ -121,7 +122,7 @@ final class FetchLoader implements Duty
     @Override
     public void onClose()
     {
-        CloseHelper.closeAll(uploads);
+        snapshots.close();
         uploads.clear();
     }
 
@@ -189,8 +190,8 @@ final class FetchLoader implements Duty
         disks.wantedPosition = wantedPosition;
     }
 
-    /** Continue the uploads, and close those whose fetches have ended. */
-    private int upload(final FetchSession[] open)
+    /** Continue the uploads, and remove those whose fetches have ended. */
+    private int upload(final FetchSession[] open, final long nowNs)
     {
         int workCount = 0;
         for (int i = uploads.size() - 1; i >= 0; i--)
@@ -201,9 +202,10 @@ final class FetchLoader implements Duty
             }
             else
             {
-                uploads.remove(i).close();
+                snapshots.release(uploads.remove(i).served, nowNs);
             }
         }
+        snapshots.expire(nowNs, log.retention().isDiskLow());
         return workCount;
     }
 

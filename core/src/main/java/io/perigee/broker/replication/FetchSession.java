@@ -38,6 +38,8 @@ public final class FetchSession
     public long sentVisiblePosition = -1;
     long sentTimerBaseMs;
     long sentNs;
+    /** Of the fetch of a snapshot. */
+    StoredPart storedPart = StoredPart.NONE;
     int sentSnapshotLength;
     public volatile long sentPosition;
     /** As in the last LogAck that has them; 0 before that. */
@@ -53,6 +55,8 @@ public final class FetchSession
     /** Loader, before the status: the length of the log's identity, and that with the snapshot after it. */
     int identityLength;
     int snapshotLength;
+    /** Loader, before the status: the content that the copy has, and that is not sent. */
+    int skippedLength;
     /** The next of those bytes. The loader sets it, and the shipper sets null when it has sent them. */
     volatile ByteBuffer snapshotSlice;
 

@@ -119,7 +119,8 @@ public final class LogShipper
                 onAck(find(session), ackDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             case LogFetchDecoder.TEMPLATE_ID ->
                 onFetch(session, fetchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null));
+            case SnapshotFetchDecoder.TEMPLATE_ID ->
+                onSnapshotFetch(session, new SnapshotFetchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
             case AuthorizeDecoder.TEMPLATE_ID ->
             {
                 authorizeDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -218,6 +219,13 @@ public final class LogShipper
             log.repairs().request(frame.damagedPosition());
         }
         return status;
+    }
+
+    private ErrorCode onSnapshotFetch(final Session session, final SnapshotFetchDecoder frame)
+    {
+        final FetchSession fetch = new FetchSession(session, null);
+        fetch.storedPart = new StoredPart(frame.position(), frame.headerCrc(), frame.storedLengthBytes());
+        return open(fetch);
     }
 
     private ErrorCode open(final FetchSession fetch)
@@ -372,11 +380,12 @@ public final class LogShipper
             .minPosition(log.minPosition())
             .identityLengthBytes(fetch.identityLength)
             .totalLengthBytes(fetch.snapshotLength)
+            .skippedLengthBytes(fetch.skippedLength)
             .putBytes(slice.array(), slice.position(), length);
         link.commit();
         fetch.sentSnapshotLength += length;
         fetch.snapshotSlice = slice.position(slice.position() + length).hasRemaining() ? slice : null;
-        if (fetch.snapshotLength == fetch.sentSnapshotLength)
+        if (fetch.snapshotLength == fetch.sentSnapshotLength + fetch.skippedLength)
         {
             remove(session);
         }

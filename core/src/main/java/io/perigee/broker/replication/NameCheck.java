@@ -19,7 +19,7 @@ public final class NameCheck implements AutoCloseable
     {
         this.ctx = ctx;
         fetch = new Fetch(ctx);
-        fetch.requestOrigin();
+        fetch.requestOrigin(StoredPart.WHOLE);
     }
 
     /**

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What a copy of the master's log starts from, as it arrives: the identity of the log, then its newest snapshot. The
+ * What a copy of the master's log starts from, as it arrives: the identity of the log, then a snapshot. The
  * owner takes the snapshot's content after each poll, so only the frames of one poll are in memory.
  */
 final class Origin
@@ -20,6 +20,7 @@ final class Origin
     private int partsLength;
     private int identityLength;
     private int totalLength;
+    private int skippedLength;
     private long receivedLength;
     private long minPosition;
 
@@ -30,9 +31,11 @@ final class Origin
         {
             identityLength = frame.identityLengthBytes();
             totalLength = frame.totalLengthBytes();
+            skippedLength = frame.skippedLengthBytes();
         }
         final int length = frame.bytesLength();
-        if (receivedLength + length > totalLength || identityLength < 0 || identityLength > totalLength)
+        if (receivedLength + skippedLength + length > totalLength || skippedLength < 0 || identityLength < 0 ||
+            identityLength > totalLength)
         {
             return false;
         }
@@ -52,7 +55,13 @@ final class Origin
 
     boolean isComplete()
     {
-        return receivedLength == totalLength;
+        return receivedLength + skippedLength == totalLength;
+    }
+
+    /** Length of the content that the source leaves out, because the copy has it. */
+    int skippedLength()
+    {
+        return skippedLength;
     }
 
     /** Start of the log when the last part was sent; not validated. */

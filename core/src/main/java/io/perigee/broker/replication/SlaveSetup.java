@@ -20,6 +20,9 @@ import org.agrona.collections.LongHashSet;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.journal.replica.StoredRole.State.BRANCHED;
@@ -37,10 +40,21 @@ import static io.perigee.journal.replica.StoredRole.State.SLAVE;
  *   OUTDATED ──delete──────┘
  * </pre>
  * An empty directory starts as COPYING, a backup of the master as SLAVE. The caller has locked the directory.
+ * <p>
+ * The copy outlasts its sessions. The next session continues the snapshot if its source has the same file, and the log
+ * if the source has the same last record. A whole snapshot stays the end of the copy, whatever the source has since.
  */
 public final class SlaveSetup implements AutoCloseable
 {
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    /** So often a member that cannot continue the copy is passed over, as another one may be able to. */
+    private static final int MAX_PASSES = 3;
+
+    /** What the present session waits for. */
+    private enum Stage
+    {
+        ORIGIN, SNAPSHOT, LOG
+    }
 
     private final BrokerContext ctx;
     private final StorageIo storageIo;
@@ -54,7 +68,13 @@ public final class SlaveSetup implements AutoCloseable
     private Snapshot snapshot;
     /** Holds that snapshot until the log is copied; otherwise null. */
     private SnapshotWriter snapshotWriter;
-    private boolean isLogRequested;
+    /** Address of the broker that sends the snapshot. */
+    private String snapshotSource;
+    /** Addresses of the members that were passed over since the last progress, once for each time. */
+    private final List<String> passed = new ArrayList<>();
+    /** Of the snapshot, when the present session was opened. */
+    private StoredPart storedPart;
+    private Stage stage = Stage.ORIGIN;
     /** Null before the log is requested. */
     private ReplacedLog replaced;
     /** End of the last damaged bytes that were copied; -1 until the same damage has arrived twice. */
@@ -93,26 +113,26 @@ public final class SlaveSetup implements AutoCloseable
                 ctx.roleFile().store(SLAVE);
                 return 1;
             }
-            if (ErrorCode.CORRUPT == session.endCode())
+            if (Stage.LOG == stage)
             {
-                damagedPositions.add(fetch.records().position());
+                onLogEnd(session.endCode());
             }
+            stage = Stage.ORIGIN;
             fetch.reportEnd();
             final int workCount = session.connect(nowNs);
             if (session.isOpen())
             {
-                abandonSnapshot();
-                fetch.requestOrigin();
+                requestOrigin();
             }
             return workCount;
         }
 
         final int workCount = fetch.poll(nowNs);
-        if (isLogRequested)
+        if (Stage.LOG == stage)
         {
             copyRecords(nowNs);
         }
-        else if (null != snapshot)
+        else if (Stage.SNAPSHOT == stage)
         {
             copySnapshot(fetch.origin());
         }
@@ -128,6 +148,41 @@ public final class SlaveSetup implements AutoCloseable
     public void close()
     {
         CloseHelper.closeAll(fetch, copy, this::abandonSnapshot);
+    }
+
+    private void onLogEnd(final ErrorCode code)
+    {
+        if (ErrorCode.CORRUPT == code)
+        {
+            // The source cannot compare the logs at a damaged record, so the copy goes back to the segment's start.
+            damagedPositions.add(fetch.records().position());
+            copy.close();
+        }
+        else if (ErrorCode.LOG_DIVERGED == code && !passesOver())
+        {
+            abandonSnapshot();
+            copy.delete();
+        }
+    }
+
+    private void requestOrigin()
+    {
+        storedPart = null == snapshot ? StoredPart.NONE : StoredPart.of(snapshot, snapshotWriter.contentLength());
+        if (storedPart.length() > 0 && !snapshotSource.equals(fetch.session().addressText()) && passesOver())
+        {
+            fetch.session().end(ErrorCode.OFFSET_NOT_AVAILABLE);
+        }
+        else
+        {
+            fetch.requestOrigin(storedPart);
+        }
+    }
+
+    /** Whether to try the other members first, because the copy would lose its progress at the present one. */
+    private boolean passesOver()
+    {
+        final String source = fetch.session().addressText();
+        return hasAlternatives && Collections.frequency(passed, source) < MAX_PASSES && passed.add(source);
     }
 
     private void onOrigin(final Origin origin)
@@ -154,18 +209,32 @@ public final class SlaveSetup implements AutoCloseable
         }
         else
         {
+            continueCopy(origin, own, master);
+        }
+    }
+
+    private void continueCopy(final Origin origin, final LogIdentity own, final LogIdentity master)
+    {
+        if (null != snapshot && own.logId() != master.logId())
+        {
+            dropSnapshot(ErrorCode.LOG_CHANGED);
+        }
+        else if (StoredPart.WHOLE == storedPart)
+        {
+            beginCopy(origin, master);
+        }
+        else if (0 == origin.skippedLength())
+        {
             prepareCopy(own, master);
-            snapshot = origin.snapshot();
-            if (null == snapshot)
-            {
-                copy.delete();
-                beginCopy(origin, master);
-            }
-            else
-            {
-                snapshotWriter = copy.beginSnapshot(snapshot);
-                copySnapshot(origin);
-            }
+            beginSnapshot(origin);
+        }
+        else if (storedPart.length() == origin.skippedLength())
+        {
+            copySnapshot(origin);
+        }
+        else
+        {
+            dropSnapshot(ErrorCode.FRAME_INVALID);
         }
     }
 
@@ -204,8 +273,31 @@ public final class SlaveSetup implements AutoCloseable
         }
     }
 
+    private void beginSnapshot(final Origin origin)
+    {
+        abandonSnapshot();
+        snapshot = origin.snapshot();
+        if (null == snapshot)
+        {
+            copy.delete();
+            beginCopy(origin, origin.identity());
+        }
+        else
+        {
+            snapshotWriter = copy.beginSnapshot(snapshot);
+            copySnapshot(origin);
+        }
+    }
+
     private void copySnapshot(final Origin origin)
     {
+        if (Stage.SNAPSHOT != stage)
+        {
+            stage = Stage.SNAPSHOT;
+            snapshotSource = fetch.session().addressText();
+            passed.clear();
+        }
+
         final ByteBuffer content = origin.takeContent();
         if (content.hasRemaining())
         {
@@ -218,12 +310,19 @@ public final class SlaveSetup implements AutoCloseable
         }
     }
 
+    /** The next session asks for the newest snapshot. */
+    private void dropSnapshot(final ErrorCode code)
+    {
+        abandonSnapshot();
+        fetch.session().end(code);
+    }
+
     private void abandonSnapshot()
     {
         final SnapshotWriter abandoned = snapshotWriter;
         snapshotWriter = null;
         snapshot = null;
-        isLogRequested = false;
+        stage = Stage.ORIGIN;
         if (null != abandoned)
         {
             abandoned.abandon();
@@ -237,7 +336,7 @@ public final class SlaveSetup implements AutoCloseable
         if (minPosition < 0 || minPosition > endPosition || 0 != minPosition % master.segmentLength())
         {
             // Retention has passed the snapshot on its way.
-            fetch.session().end(ErrorCode.OFFSET_TOO_SMALL);
+            dropSnapshot(ErrorCode.OFFSET_TOO_SMALL);
             return;
         }
 
@@ -248,8 +347,9 @@ public final class SlaveSetup implements AutoCloseable
         }
         else
         {
-            fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
-            isLogRequested = true;
+            fetch.report("copying " + Math.max(0, endPosition - start.checkpointPosition()) + " bytes from " +
+                fetch.session());
+            stage = Stage.LOG;
             replaced = new ReplacedLog(ctx.journal(), master);
             // The source cannot compare the logs at a damaged record.
             final long lastTerm = damagedPositions.contains(start.checkpointPosition()) ? 0 : start.term();
@@ -282,16 +382,34 @@ public final class SlaveSetup implements AutoCloseable
 
     private void copyRecords(final long nowNs)
     {
+        // A snapshot of an earlier session may belong to records that this source lacks.
+        final boolean isOfThisSession = StoredPart.WHOLE != storedPart;
+        if (!isOfThisSession && fetch.isAccepted() && fetch.masterPosition() < snapshot.position())
+        {
+            if (!passesOver())
+            {
+                abandonSnapshot();
+            }
+            fetch.session().end(ErrorCode.OFFSET_NOT_AVAILABLE);
+            return;
+        }
+
         final RecordStream records = fetch.records();
         while (records.position() < snapshot.position() && (records.hasNext() || acceptsDamage(records)))
         {
             copy.append(records);
             records.advance();
+            passed.clear();
         }
 
         fetch.acknowledge(0);
         ctx.positions().append().reset(records.position());
-        if (fetch.isAccepted() && records.position() >= snapshot.position())
+        final boolean isAtEnd = fetch.isAccepted() && records.position() >= snapshot.position();
+        if (isAtEnd && !isOfThisSession && !copy.endsAt(snapshot))
+        {
+            dropSnapshot(ErrorCode.LOG_CHANGED);
+        }
+        else if (isAtEnd)
         {
             snapshotWriter.complete();
             snapshotWriter = null;

@@ -1,36 +1,36 @@
 package io.perigee.broker.replication;
 
-import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.storage.JournalException;
-import io.perigee.journal.storage.StorageFile;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.CloseHelper;
 
 import java.nio.ByteBuffer;
 
 /**
- * Hands the identity of the log and the newest snapshot to the shipper, one slice at a time. With last values a
+ * Hands the identity of the log and a snapshot to the shipper, one slice at a time. With last values a
  * snapshot is too long for the heap of a running broker. Part of the {@link FetchLoader}.
  */
-final class SnapshotUpload implements AutoCloseable
+final class SnapshotUpload
 {
     private static final int SLICE_LENGTH = 512 * 1024;
 
     final FetchSession fetch;
     /** Null without a snapshot. */
-    private final StorageFile file;
+    final ServedSnapshots.Served served;
     private final long fileLength;
     private final ByteBuffer slice;
     private long readLength;
 
-    SnapshotUpload(final FetchSession fetch, final byte[] identity, final SnapshotStore snapshots)
+    SnapshotUpload(final FetchSession fetch, final byte[] identity, final ServedSnapshots snapshots)
     {
         this.fetch = fetch;
-        file = openNewest(snapshots);
-        fileLength = null == file ? 0 : file.lengthBytes();
+        served = StoredPart.WHOLE.equals(fetch.storedPart) ? null : snapshots.acquire(fetch.storedPart);
+        fileLength = null == served ? 0 : Snapshot.HEADER_LENGTH + served.header.contentLength();
         slice = ByteBuffer.allocate(identity.length + (int)Math.min(fileLength, SLICE_LENGTH)).put(identity);
         fetch.identityLength = identity.length;
         fetch.snapshotLength = Math.toIntExact(identity.length + fileLength);
+        fetch.skippedLength =
+            null != served && fetch.storedPart.isPartOf(served.header) ? fetch.storedPart.length() : 0;
         fetch.status = readSlice();
     }
 
@@ -47,18 +47,14 @@ final class SnapshotUpload implements AutoCloseable
         return 1;
     }
 
-    @Override
-    public void close()
-    {
-        CloseHelper.close(file);
-    }
-
     private ErrorCode readSlice()
     {
-        final int length = (int)Math.min(slice.remaining(), fileLength - readLength);
+        final int skippedLength = 0 == readLength ? fetch.skippedLength : 0;
+        final int length =
+            skippedLength > 0 ? Snapshot.HEADER_LENGTH : (int)Math.min(slice.remaining(), fileLength - readLength);
         try
         {
-            if (length > 0 && length != file.read(readLength, slice.limit(slice.position() + length)))
+            if (length > 0 && length != served.file.read(readLength, slice.limit(slice.position() + length)))
             {
                 return ErrorCode.STORAGE_FAILED;
             }
@@ -67,21 +63,9 @@ final class SnapshotUpload implements AutoCloseable
         {
             return ErrorCode.STORAGE_FAILED;
         }
-        readLength += length;
+        readLength += length + skippedLength;
         fetch.snapshotSlice = slice.flip();
 
         return ErrorCode.OK;
-    }
-
-    private static StorageFile openNewest(final SnapshotStore snapshots)
-    {
-        final long[] positions = snapshots.positions();
-        StorageFile newest = null;
-        for (int i = positions.length - 1; i >= 0 && null == newest; i--)
-        {
-            newest = snapshots.tryOpen(positions[i]);
-        }
-
-        return newest;
     }
 }

@@ -108,7 +108,8 @@ public final class Snapshot
         return buffer.getInt(CONTENT_CRC_OFFSET, LITTLE_ENDIAN);
     }
 
-    int headerCrc()
+    /** CRC32C of the header, which includes that of the content. */
+    public int headerCrc()
     {
         return buffer.getInt(HEADER_CRC_OFFSET, LITTLE_ENDIAN);
     }

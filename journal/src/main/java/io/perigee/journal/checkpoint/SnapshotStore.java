@@ -272,7 +272,12 @@ public final class SnapshotStore
         return snapshot;
     }
 
-    private static Snapshot readHeader(final StorageFile file, final long position)
+    /**
+     * Read the header of an open snapshot, without its content.
+     *
+     * @throws JournalException of kind INVALID if the header is damaged.
+     */
+    public static Snapshot readHeader(final StorageFile file, final long position)
     {
         final ByteBuffer header = ByteBuffer.allocate(Snapshot.HEADER_LENGTH);
         file.read(0, header);

@@ -55,6 +55,12 @@ public final class SnapshotWriter
         contentLength += length;
     }
 
+    /** Length of the content so far, in bytes. */
+    public long contentLength()
+    {
+        return contentLength;
+    }
+
     /**
      * Check that the content so far is that of the snapshot which is copied.
      *

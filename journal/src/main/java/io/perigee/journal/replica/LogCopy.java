@@ -23,8 +23,9 @@ import java.util.List;
 
 /**
  * Fills a data directory with the log of a master, from its start up to a snapshot, before a broker opens it. The
- * checkpoint file has the progress, segment by segment. Consume queues and key index are rebuilt later, as those of a
- * backup are. The caller has locked the directory.
+ * copy continues after its last record when a session has ended. After a restart it continues after its last complete
+ * segment, which the checkpoint file has. Consume queues and key index are rebuilt later, as those of a backup are. The
+ * caller has locked the directory.
  */
 public final class LogCopy implements AutoCloseable
 {
@@ -39,7 +40,11 @@ public final class LogCopy implements AutoCloseable
     private final int segmentLength;
     private final ByteBuffer chunk;
     private final UnsafeBuffer chunkBuffer;
-    private Checkpoint progress;
+    private long startPosition;
+    /** After the last record that was appended. The term is 0 without such a record, and if it is damaged. */
+    private long nextPosition;
+    private long lastTerm;
+    private int lastCrc;
     private StorageFile file;
     private int fileLength;
     private int chunkLength;
@@ -100,7 +105,7 @@ public final class LogCopy implements AutoCloseable
     }
 
     /**
-     * Continue after the last complete segment, or start again if the master cannot serve that.
+     * Continue after the last record or the last complete segment, or start again if the master cannot serve that.
      *
      * @param minPosition start of the master's log.
      * @param endPosition of its snapshot.
@@ -108,19 +113,25 @@ public final class LogCopy implements AutoCloseable
      */
     public Checkpoint begin(final long minPosition, final long endPosition)
     {
-        close();
-        final CheckpointWriter stored = CheckpointWriter.open(storageIo, directory);
-        progress = stored.current();
-        stored.close();
-
-        final long position = progress.checkpointPosition();
-        if (0 == progress.term() || 0 != position % segmentLength || position < minPosition || position > endPosition)
+        if (0 == lastTerm || nextPosition < minPosition ||
+            nextPosition > RecordLayout.nextPosition(endPosition, segmentLength))
         {
-            deleteAllButSnapshots();
-            progress = new Checkpoint(minPosition, minPosition, minPosition, 0, 0, 0, Checkpoint.NO_TRUNCATION, true);
+            close();
+            final Checkpoint stored = storedProgress(minPosition, endPosition);
+            startPosition = stored.minPosition();
+            nextPosition = stored.checkpointPosition();
+            lastTerm = stored.term();
+            lastCrc = stored.crc();
+            storageIo.createDirectories(segments, true);
         }
-        storageIo.createDirectories(segments, true);
-        return progress;
+        return checkpoint(nextPosition, lastCrc, lastTerm, 0);
+    }
+
+    /** Whether the last record is that of a snapshot, or is damaged and cannot be compared. */
+    public boolean endsAt(final Snapshot snapshot)
+    {
+        return 0 == lastTerm ||
+            snapshot.crc() == lastCrc && RecordLayout.nextPosition(snapshot.position(), segmentLength) == nextPosition;
     }
 
     /** Append the next record of a stream. Waits for the disk. */
@@ -147,16 +158,17 @@ public final class LogCopy implements AutoCloseable
             }
         }
 
-        final long next = RecordLayout.nextPosition(records.endPosition(), segmentLength);
-        if (0 == (next & segmentLength - 1) && records.isDamaged())
+        nextPosition = RecordLayout.nextPosition(records.endPosition(), segmentLength);
+        lastTerm = records.isDamaged() ? 0 : RecordLayout.term(records.buffer(), records.offset());
+        lastCrc = records.isDamaged() ? 0 : RecordLayout.crc(records.buffer(), records.offset());
+        if (0 == (nextPosition & segmentLength - 1) && records.isDamaged())
         {
             // A copy can continue only after a valid record.
             closeSegment();
         }
-        else if (0 == (next & segmentLength - 1))
+        else if (0 == (nextPosition & segmentLength - 1))
         {
-            store(next, RecordLayout.crc(records.buffer(), records.offset()),
-                RecordLayout.term(records.buffer(), records.offset()), 0);
+            store(nextPosition, lastCrc, lastTerm, 0);
         }
     }
 
@@ -173,18 +185,46 @@ public final class LogCopy implements AutoCloseable
         store(snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
     }
 
+    /** Give up the records after the last complete segment. The copy can {@link #begin} again. */
     @Override
     public void close()
     {
-        CloseHelper.close(file);
-        file = null;
-        fileLength = 0;
-        chunkLength = 0;
+        lastTerm = 0;
+        closeFile();
     }
 
     static Path asideDirectory(final Path dataDirectory, final long logId)
     {
         return dataDirectory.resolve(DirectoryLayout.ASIDE).resolve(Long.toHexString(logId));
+    }
+
+    private Checkpoint storedProgress(final long minPosition, final long endPosition)
+    {
+        final CheckpointWriter writer = CheckpointWriter.open(storageIo, directory);
+        final Checkpoint stored = writer.current();
+        writer.close();
+
+        final long position = stored.checkpointPosition();
+        if (0 != stored.term() && 0 == position % segmentLength && position >= minPosition && position <= endPosition)
+        {
+            return stored;
+        }
+        deleteAllButSnapshots();
+        return new Checkpoint(minPosition, minPosition, minPosition, 0, 0, 0, Checkpoint.NO_TRUNCATION, true);
+    }
+
+    private Checkpoint checkpoint(final long position, final int crc, final long term, final long storeTimestampMs)
+    {
+        return new Checkpoint(
+            position, startPosition, position, crc, term, storeTimestampMs, Checkpoint.NO_TRUNCATION, true);
+    }
+
+    private void closeFile()
+    {
+        CloseHelper.close(file);
+        file = null;
+        fileLength = 0;
+        chunkLength = 0;
     }
 
     private void writeChunk()
@@ -202,7 +242,7 @@ public final class LogCopy implements AutoCloseable
         {
             writeChunk();
             file.force(0, fileLength);
-            close();
+            closeFile();
             storageIo.forceDirectory(segments);
         }
     }
@@ -213,8 +253,7 @@ public final class LogCopy implements AutoCloseable
         final CheckpointWriter writer = CheckpointWriter.open(storageIo, directory);
         try
         {
-            writer.rewrite(new Checkpoint(position, progress.minPosition(), position, crc, term, storeTimestampMs,
-                Checkpoint.NO_TRUNCATION, true));
+            writer.rewrite(checkpoint(position, crc, term, storeTimestampMs));
         }
         finally
         {
