@@ -2,6 +2,7 @@ package io.perigee.broker.simulation;
 
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -78,6 +79,9 @@ class InterruptedCopyTest extends WaitingFixture
         }
         else
         {
+            assertTrue(set.simulation.runUntil(this::hasCopied, 20 * SECOND_NS));
+            final SnapshotStore copied = new SnapshotStore(other.storage, SimulatedReplica.DIRECTORY);
+            assertTrue(writer.storage.exists(copied.file(copied.positions()[0])), "the snapshot is of the lost log");
             set.awaitEqualLogs();
             assertEquals(List.of(), errors);
         }
