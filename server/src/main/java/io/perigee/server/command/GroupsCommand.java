@@ -12,7 +12,6 @@ import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.PlaceCheck;
-import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.admin.ServiceSkip;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
@@ -168,7 +167,7 @@ final class GroupsCommand implements Callable<Integer>
         return options.request(terminal, topic, (brokers) ->
         {
             new PlaceCheck(brokers, topic, List.of()).check(target);
-            return new OffsetReset(group, topic, QueueStart.of(target)).apply(brokers, options.isJson());
+            return new OffsetReset(group, topic, target).apply(brokers, options.isJson());
         });
     }
 

@@ -1,6 +1,7 @@
 package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
+import io.perigee.server.terminal.Place;
 
 /**
  * Moves a group in all queues of a topic.
@@ -9,7 +10,7 @@ import io.perigee.client.Admin;
  * @param topic  name.
  * @param target in each queue.
  */
-public record OffsetReset(String group, String topic, QueueStart target)
+public record OffsetReset(String group, String topic, Place target)
 {
     /** Move the group, and print its new offsets. */
     public String apply(final BrokerAdmins brokers, final boolean isJson)

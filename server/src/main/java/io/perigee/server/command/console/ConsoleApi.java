@@ -12,7 +12,6 @@ import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.PlaceCheck;
-import io.perigee.server.command.admin.QueueStart;
 import io.perigee.server.command.admin.TestMessage;
 import io.perigee.server.command.admin.TopicCreation;
 import io.perigee.server.command.admin.TopicQueues;
@@ -137,7 +136,7 @@ final class ConsoleApi implements AutoCloseable
     {
         query.checkApart("to", "offsets");
         return query.has("offsets") ? preview(query).confirm(brokers, QueueMarks.of(query, "offsets")) :
-            new OffsetReset(query.text("group"), query.text("topic"), QueueStart.of(target(brokers, query)))
+            new OffsetReset(query.text("group"), query.text("topic"), target(brokers, query))
                 .apply(brokers, true);
     }
 
