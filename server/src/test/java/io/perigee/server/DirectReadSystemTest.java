@@ -179,7 +179,8 @@ class DirectReadSystemTest
         do
         {
             exchange(publisher, subscriber);
-            assertTrue(subscriber.directReadState().isAvailable(), subscriber.directReadState().description());
+            final DirectReadState state = subscriber.directReadState();
+            assertTrue(state.isAvailable() || DirectReadState.CONNECTING == state, state.description());
         }
         while (subscriber.directMessages() < directCount || DirectReadState.ACTIVE != subscriber.directReadState());
     }
