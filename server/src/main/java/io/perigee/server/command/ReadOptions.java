@@ -399,7 +399,7 @@ final class ReadOptions
         public Long convert(final String text)
         {
             return PlaceParser.named(text).filter(Place.LATEST::equals).isPresent() ?
-                TopicReader.NEVER : PlaceParser.local().time(text, "end, or ").toEpochMilli();
+                TopicReader.NEVER : PlaceParser.local().endTime(text, "end, or ").toEpochMilli();
         }
     }
 }

@@ -145,12 +145,28 @@ public final class PlaceParser
         }
 
         final Matcher calendar = CALENDAR.matcher(text);
+        if (text.matches("\\d\\d?:[\\d:.,]+ ?-[\\d:]+"))
+        {
+            throw refusal(text, "may be a range or a time with a zone: write one time, and a zone like UTC-05:00");
+        }
         if (calendar.matches() && (null != calendar.group("hour") ||
             null != calendar.group("date") && null == calendar.group("shift")))
         {
             return calendar(text, calendar);
         }
         return relative(text).orElseThrow(() -> refusal(text, flaw(text, otherForms)));
+    }
+
+    /** The time at which a reader ends. Its start takes offsets, so a number alone is too much like one. */
+    public Instant endTime(final String typed, final String otherForms)
+    {
+        final String text = plain(typed);
+        final Instant time = time(text, otherForms);
+        if (OFFSET.matcher(text).matches())
+        {
+            throw refusal(text, "looks like an offset, but only a time is possible: write @" + text + " for " + time);
+        }
+        return time;
     }
 
     /** A time at which something is to happen. A time of day that has passed may mean tomorrow. */

@@ -83,6 +83,7 @@ class PlaceParserTest
         +99999-01-01T00:00Z   | more than four digits
         09:30 CST             | may mean several zones
         09:30 Europe/Nowhere  | unknown zone
+        09:30-10:00           | may be a range or a time with a zone
         09:30+25:00           | unknown zone
         9223372036854775808   | is too large
         -999999999d           | 292 years
@@ -120,6 +121,14 @@ class PlaceParserTest
         {
             assertThrows(TypeConversionException.class, () -> parser.time(text), text);
         }
+    }
+
+    @Test
+    void shouldRefuseAnEndThatLooksLikeAnOffset()
+    {
+        assertEquals(Instant.ofEpochSecond(1_300_000_000), parser.endTime("@1300000000", ""));
+        assertThrows(TypeConversionException.class, () -> parser.endTime("1300000000", ""));
+        assertThrows(TypeConversionException.class, () -> parser.endTime("0", ""));
     }
 
     @Test
