@@ -11,6 +11,7 @@ import io.perigee.journal.replica.LogCopy;
 import io.perigee.journal.replica.RecordStream;
 import io.perigee.journal.replica.ReplacedLog;
 import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.settings.ShellWord;
@@ -303,10 +304,28 @@ public final class SlaveSetup implements AutoCloseable
         {
             snapshotWriter.write(content);
         }
-        if (origin.isComplete())
+        if (origin.isComplete() && isSnapshotIntact())
+        {
+            beginCopy(origin, origin.identity());
+        }
+    }
+
+    /** A source verifies its file only when it opens it, which can be an outage ago. */
+    private boolean isSnapshotIntact()
+    {
+        try
         {
             snapshotWriter.verify(snapshot);
-            beginCopy(origin, origin.identity());
+            return true;
+        }
+        catch (final JournalException damaged)
+        {
+            if (0 == fetch.origin().skippedLength())
+            {
+                throw damaged;
+            }
+            dropSnapshot(ErrorCode.FRAME_INVALID);
+            return false;
         }
     }
 

@@ -31,7 +31,7 @@ class InterruptedCopyTest extends WaitingFixture
     {
         start(isRaft);
         client.admin().keepLastValues(TOPIC, 2 * VALUE_COUNT, 2 * VALUE_LENGTH);
-        storeValues();
+        storeValues(VALUE_COUNT);
         set.pass(SECOND_NS);
         emptyTheOther();
 
@@ -59,6 +59,9 @@ class InterruptedCopyTest extends WaitingFixture
         final long lostPosition = writer.endPosition();
         final SimulatedStorageIo earlier = writer.storage.copy();
         fill(2);
+        // The snapshot then lies within a segment, where a record of the other log can cross its position.
+        storeValues(5);
+        set.pass(SECOND_NS);
         emptyTheOther();
         final long position = lostPosition + (isLossCopied ? SESSION_BYTES / 2 : -SEGMENT_LENGTH);
         set.await(() -> other.notices.toString().contains("copying") && other.endPosition() > position, "no copy");
@@ -70,7 +73,6 @@ class InterruptedCopyTest extends WaitingFixture
         client.admin().createTopic("branch", 1);
         fill(laterSegments);
         set.network.heal();
-        set.network.limitRate(other.address(), 0);
 
         if (isLossCopied)
         {
@@ -87,12 +89,12 @@ class InterruptedCopyTest extends WaitingFixture
         }
     }
 
-    private void storeValues()
+    private void storeValues(final int count)
     {
         try (Publisher values = client.addPublisher(TOPIC, 0))
         {
             values.awaitConnected(TIMEOUT);
-            for (int i = 0; i < VALUE_COUNT; i++)
+            for (int i = 0; i < count; i++)
             {
                 final UnsafeBuffer bytes = new UnsafeBuffer((i + "x".repeat(VALUE_LENGTH)).getBytes());
                 final OutgoingMessage value = new OutgoingMessage().keys(bytes, 0, 2).body(bytes, 0, VALUE_LENGTH);

@@ -127,10 +127,10 @@ public final class LogCopy implements AutoCloseable
         return checkpoint(nextPosition, lastCrc, lastTerm, 0);
     }
 
-    /** Whether the last record is that of a snapshot, or is damaged and cannot be compared. */
+    /** Whether the last record is that of a snapshot. A damaged one cannot be compared, and is not. */
     public boolean endsAt(final Snapshot snapshot)
     {
-        return 0 == lastTerm ||
+        return 0 != lastTerm &&
             snapshot.crc() == lastCrc && RecordLayout.nextPosition(snapshot.position(), segmentLength) == nextPosition;
     }
 
