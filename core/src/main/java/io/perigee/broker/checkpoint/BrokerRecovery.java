@@ -40,6 +40,7 @@ public final class BrokerRecovery implements ReplayStart
     @Override
     public long choose(final long verifiedFrom, final long minPosition, final long endPosition)
     {
+        snapshots.restoreLoneSpares();
         // The checkpoint names the newest; one that is newer has missed the last step, and one that is older will do.
         // All were made from what is still in the log, as those past its end are deleted at every start.
         final long[] positions = snapshots.positions();

@@ -202,12 +202,20 @@ class KeepingTest extends WaitingFixture
             assertEquals(2, replica.storage.list(snapshot.getParent()).size());
             assertFalse(set.simulation.runUntil(
                 () -> 0 != replica.context().counters().checkpointRunning().get(), 2 * SECOND_NS));
-            replica.storage.flipBit(snapshot, 100, 0);
+            if (writer == replica)
+            {
+                replica.storage.delete(snapshot);
+                replica.storage.forceDirectory(snapshot.getParent());
+            }
+            else
+            {
+                replica.storage.flipBit(snapshot, 100, 0);
+            }
         }
 
         set.replicas.forEach((replica) -> replica.die(true, 0));
         set.awaitEqualLogs();
-        assertEquals(set.replicas.size(), errors.size(), errors::toString);
+        assertEquals(set.replicas.size() - 1, errors.size(), errors::toString);
         expect("kept");
     }
 

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -231,7 +230,7 @@ public final class SimulatedReplica extends SimulatedServer
     public void deleteSnapshots()
     {
         final SnapshotStore snapshots = new SnapshotStore(storage, DIRECTORY);
-        LongStream.of(snapshots.positions()).mapToObj(snapshots::file).forEach(storage::delete);
+        snapshots.deleteAbove(-1);
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *   create  20-digit.tmp      write, in slices      force      rename      force the directory
  * </pre>
- * A second snapshot of the same position is its <i>spare</i>, which is used if the first is damaged.
+ * A second snapshot of the same position is its <i>spare</i>, which is used if the first is damaged or missing.
  * The content is rows with a checksum here, and is never in memory as a whole. One owner: the thread that opens the
  * log, then the housekeeping agent, then the thread that closes the log.
  */
@@ -129,6 +129,14 @@ public final class SnapshotStore
             storageIo.forceDirectory(directory);
         }
         return hasSpare;
+    }
+
+    /** Let each spare whose snapshot is missing take its place. */
+    public void restoreLoneSpares()
+    {
+        storageIo.list(directory).stream().filter((name) -> name.endsWith(SPARE_SUFFIX))
+            .mapToLong((name) -> PositionName.parse(name.substring(0, name.length() - SPARE_SUFFIX.length())))
+            .filter((position) -> position >= 0 && !storageIo.exists(file(position))).forEach(this::restoreSpare);
     }
 
     /** Begin to write a snapshot of another directory. */
