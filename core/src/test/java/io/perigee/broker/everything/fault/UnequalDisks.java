@@ -5,6 +5,7 @@ import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 
@@ -48,7 +49,8 @@ final class UnequalDisks extends Fault
         // The manual asks for five times the length of the waiting messages, and of the inputs that services keep.
         final long freeBytes = (long)FREE_SEGMENTS * cluster.swarm.segmentLength() + 5 * log.records.stream()
             .filter(Stored::isWaiting).map((each) -> each.sent).distinct()
-            .mapToLong((sent) -> sent.length + 256).sum() + 5 * log.lengthSinceSnapshots();
+            .mapToLong((sent) -> sent.length + 256).sum() + 5 * log.lengthSinceSnapshots() +
+            2 * replicas.stream().mapToLong(this::lengthBesideLog).max().orElse(0);
         world.await(() -> replicas.stream().allMatch((each) -> each.isReady() && each.endPosition() >= log.endPosition),
             SECONDS.toNanos(5));
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
@@ -66,6 +68,13 @@ final class UnequalDisks extends Fault
             Verdict.STUCK, () -> "the followers have no space: " + replicas.stream().map(UnequalDisks::describe)
                 .toList());
         replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
+    }
+
+    /** The manual asks that the log can take more than half of a disk. */
+    private long lengthBesideLog(final SimulatedReplica replica)
+    {
+        return replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) - (long)cluster.swarm.segmentLength() *
+            replica.storage.list(SimulatedServer.DIRECTORY.resolve(DirectoryLayout.COMMIT_LOG)).size();
     }
 
     private static String describe(final SimulatedReplica replica)
