@@ -174,9 +174,10 @@ public final class PlaceParser
     {
         final String text = plain(typed);
         final Instant time = time(text);
-        if (text.matches("\\d\\d?:.*") && time.isBefore(clock.instant()))
+        if (text.matches("(?i)(today )?\\d\\d?:.*") && time.isBefore(clock.instant()))
         {
-            throw refusal(text, "has passed today: write 'tomorrow " + text + "', or the date");
+            throw refusal(text,
+                "has passed today: write 'tomorrow " + text.replaceFirst("(?i)today ", "") + "', or the date");
         }
         return time;
     }

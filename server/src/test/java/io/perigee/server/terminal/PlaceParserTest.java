@@ -135,7 +135,8 @@ class PlaceParserTest
     void shouldRefuseDueTimeOfDayThatHasPassed()
     {
         assertEquals(NOW.plusSeconds(60), parser.dueTime("00:31"));
-        assertEquals(NOW.minusSeconds(60), parser.dueTime("today 00:29"));
+        assertEquals(NOW.minusSeconds(60), parser.dueTime("2027-01-05 00:29"));
+        assertThrows(TypeConversionException.class, () -> parser.dueTime("today 00:29"));
         assertThrows(TypeConversionException.class, () -> parser.dueTime("00:29"));
     }
 
