@@ -152,7 +152,7 @@ final class ConsoleApi implements AutoCloseable
     private String send(final Query query)
     {
         final TestMessage message = new TestMessage(
-            checkOrdinary(query.text("topic")), query.exact("key"), query.exact("tag"), query.exact("body"));
+            checkOrdinary(query.text("topic")), query.text("key", ""), query.exact("tag"), query.exact("body"));
         TypedTag.flaw(message.tag()).ifPresent((flaw) ->
         {
             throw Query.invalid(flaw);

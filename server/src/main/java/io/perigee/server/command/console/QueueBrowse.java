@@ -14,6 +14,7 @@ import io.perigee.server.command.admin.PlaceCheck;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Place;
+import io.perigee.server.terminal.PlaceParser;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class QueueBrowse
         this.page = page;
         if (query.has("time"))
         {
-            start = Place.at(query.time("time"));
+            start = PlaceParser.named(query.text("time")).orElseGet(() -> Place.at(query.time("time")));
         }
         else
         {
@@ -225,7 +226,9 @@ final class QueueBrowse
     /** Only the JSON of the first messages in the order of the page is kept, so large bodies do not add up. */
     private void add(final QueueScan scan, final RecordView record)
     {
-        final Entry key = new Entry(record.storeTimestampMs(), record.position(), record.queueOffset(), scan, null);
+        // A page must have consecutive messages of each queue, also where the broker's clock went back.
+        scan.latestMs = Math.max(scan.latestMs, record.storeTimestampMs());
+        final Entry key = new Entry(scan.latestMs, record.position(), record.queueOffset(), scan, null);
         if (entries.size() < page.count || entries.comparator().compare(key, entries.last()) < 0)
         {
             entries.add(new Entry(key.storeTimestampMs, key.position, key.offset, scan,
@@ -253,6 +256,8 @@ final class QueueBrowse
         /** The scan has seen all messages between its start and this offset. */
         private long reached;
         private int found;
+        /** Of the store times in the present part. */
+        private long latestMs;
 
         private QueueScan(
             final String broker, final QueueOffsets queue, final long low, final long high, final boolean isCut)
@@ -312,6 +317,7 @@ final class QueueBrowse
         {
             partStart = Math.max(low, from);
             partEnd = to;
+            latestMs = 0;
             subscriber.seek(topicId, queue.queueId(), partStart);
         }
 

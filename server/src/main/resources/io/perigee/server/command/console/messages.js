@@ -10,7 +10,8 @@ const PREVIEW_LENGTH = 200;
 const MAX_ODD_SHARE = 0.1;
 const FIX_SEPARATOR = '\x01';
 
-export async function messages(parameters, status) {
+export async function messages(typed, status) {
+  const parameters = Object.fromEntries(Object.entries(typed).filter(([, value]) => value.trim() !== ''));
   const {topic, key, id, tag, sql, time, queue, offset, before, older, newer, broker, count = 25} = parameters;
   const isLive = Boolean(parameters.live) && !(key || id || time || offset || before || older || newer);
   const load = () => api('messages', parameters);
