@@ -102,7 +102,7 @@ public final class PlaceParser
         {
             throw refusal(text, "may be an offset or a time: write the offset without leading zeros, or " + TIMES);
         }
-        if (EPOCH.matcher(text).matches() && Duration.between(epoch(text), clock.instant()).abs().compareTo(NEAR) < 0)
+        if (EPOCH.matcher(text).matches() && isNear(epoch(text)))
         {
             throw refusal(text, "may be an offset or the time " + epoch(text) + ": write offset:" + text +
                 " for the offset, or @" + text + " for the time");
@@ -157,12 +157,12 @@ public final class PlaceParser
         return relative(text).orElseThrow(() -> refusal(text, flaw(text, otherForms)));
     }
 
-    /** The time at which a reader ends. Its start takes offsets, so a number alone is too much like one. */
+    /** The time at which a reader ends. Its start takes offsets, so a number alone must be a time near now. */
     public Instant endTime(final String typed, final String otherForms)
     {
         final String text = plain(typed);
         final Instant time = time(text, otherForms);
-        if (OFFSET.matcher(text).matches())
+        if (OFFSET.matcher(text).matches() && !isNear(time))
         {
             throw refusal(text, "looks like an offset, but only a time is possible: write @" + text + " for " + time);
         }
@@ -186,6 +186,11 @@ public final class PlaceParser
     {
         return named(text).orElseGet(
             () -> OFFSET.matcher(text).matches() ? Place.at(offset(text)) : Place.at(time(text, otherForms)));
+    }
+
+    private boolean isNear(final Instant time)
+    {
+        return Duration.between(time, clock.instant()).abs().compareTo(NEAR) < 0;
     }
 
     private static Instant epoch(final String text)
