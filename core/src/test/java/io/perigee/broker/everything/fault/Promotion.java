@@ -10,6 +10,7 @@ import io.perigee.sim.server.SimulatedServer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -49,6 +50,15 @@ final class Promotion extends Fault
         return isLost;
     }
 
+    /** A slow link ends only after this fault. If it is slower than the writers, retention overtakes each copy. */
+    private boolean endSlowLinks(final List<SimulatedReplica> slaves)
+    {
+        final List<String> slow = slaves.stream().map(SimulatedReplica::address).filter(world.network::hasRateLimit)
+            .toList();
+        slow.forEach((address) -> world.network.limitRate(address, 0));
+        return !slow.isEmpty();
+    }
+
     private void promote(final SimulatedReplica chosen, final List<SimulatedReplica> slaves)
     {
         world.note(() -> "of " + chosen);
@@ -57,13 +67,15 @@ final class Promotion extends Fault
         {
             cluster.observer(chosen).mayLoseFrom(chosen.endPosition());
         }
-        final boolean isDone = world.await(() ->
+        final BooleanSupplier isDone = () ->
         {
             chosen.context().replica().isPromoted = !chosen.isMaster();
             return chosen.isMaster() && chosen.isReady() &&
                 slaves.stream().allMatch((slave) -> slave.isReady() && slave.logId() == chosen.logId());
-        }, 5 * TIMEOUT_NS);
-        world.checker.require(isDone, Verdict.STUCK, () -> "the promotion does not end: " + replicas);
+        };
+        world.checker.require(
+            world.await(isDone, 5 * TIMEOUT_NS) || endSlowLinks(slaves) && world.await(isDone, 5 * TIMEOUT_NS),
+            Verdict.STUCK, () -> "the promotion does not end: " + replicas);
         if (chosen.hasBadDisk)
         {
             // Readers meet the damage while the old master is away for longer than slaves need to connect.
