@@ -24,6 +24,9 @@
     checks="MissingJavadocMethodCheck$"/>
   <suppress files="[/\\]client[/\\]internal[/\\]" checks="MissingJavadocMethodCheck$"/>
 
+  <!-- A comment may consist of tags alone. -->
+  <suppress checks="SummaryJavadocCheck$" message="Summary javadoc is missing"/>
+
   <!-- Tests speak through their names. -->
   <suppress files="[/\\]src[/\\]test[/\\]"
     checks="(\.javadoc\.|HideUtilityClassConstructorCheck$)"/>

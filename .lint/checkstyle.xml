@@ -167,11 +167,7 @@
     <module name="JavadocType">
       <property name="allowUnknownTags" value="true"/>
     </module>
-    <module name="JavadocStyle">
-      <property name="scope" value="public"/>
-      <property name="checkFirstSentence" value="true"/>
-      <property name="checkHtml" value="false"/>
-    </module>
+    <module name="SummaryJavadoc"/>
     <module name="NonEmptyAtclauseDescription"/>
     <module name="InvalidJavadocPosition"/>
 

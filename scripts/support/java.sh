@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # other scripts use the variables
 # Sourced by the other scripts: finds Java, merges JVM options, and on Debian installs packages for a build.
-# Sets JAVA (the command), JAVA_HOME_USED and JAVA_RELEASE (such as 17.0.15).
+# Sets JAVA (the command), JAVA_HOME_USED and JAVA_RELEASE (such as 25.0.3).
 
-readonly JAVA_FLOOR=17
+readonly JAVA_FLOOR=25
 readonly ENVIRONMENT_UNFIT=5
 
 # The launcher runs with the bash 3.2 of macOS. Before 4.4, an empty array counts as unset.
@@ -57,6 +57,12 @@ install_or_name()
     fi
 }
 
+# Debian 13 is the first with that package.
+install_jdk()
+{
+    install_or_name "a JDK $JAVA_FLOOR" "openjdk-$JAVA_FLOOR-jdk-headless"
+}
+
 # Reads the version from the release file of a JDK, because a start of the JVM is slow.
 java_release()
 {
@@ -84,11 +90,11 @@ find_java()
     if [[ -n "${JAVA_HOME:-}" ]]
     then
         home="$JAVA_HOME"
-        [[ -x "$home/bin/java" ]] || fail "JAVA_HOME names no Java: $home" "Unset it, or point it to a JDK 17 or newer."
+        [[ -x "$home/bin/java" ]] || fail "JAVA_HOME names no Java: $home" "Unset it, or point it to a JDK 25 or newer."
     else
         if ! command -v java > /dev/null
         then
-            install_or_name "Java $JAVA_FLOOR" openjdk-17-jdk-headless
+            install_jdk
         fi
         home="$(readlink -f "$(command -v java)")"
         home="${home%/bin/java}"
@@ -281,10 +287,11 @@ find_build_tools()
     if [[ ! -x "$JAVA_HOME_USED/bin/javac" ]]
     then
         [[ -z "${JAVA_HOME:-}" ]] || fail "no javac in $JAVA_HOME" "Point JAVA_HOME to a JDK, not to a JRE."
-        install_or_name "a JDK (javac)" openjdk-17-jdk-headless
+        install_jdk
         find_java
     fi
-    command -v mvn > /dev/null || install_or_name "Maven" maven
+    # Debian's Maven is too old. The build itself checks the version.
+    command -v mvn > /dev/null || fail "Maven is missing" "Install Apache Maven 3.10 or newer, and put mvn on the PATH."
     export JAVA_HOME="$JAVA_HOME_USED"
     # A collector in the JVM's variables replaces that of .mvn/jvm.config.
     if (PERIGEE_JVM_OPTS="" read_jvm_options; [[ "${given_collector:-UseSerialGC}" != UseSerialGC ]])

@@ -3,7 +3,7 @@
 # docker run --shm-size 512m -v perigee:/var/lib/perigee perigee
 #
 # Without --shm-size a container has 64 MiB of /dev/shm, which is enough for a broker with three client processes.
-ARG BASE=debian:bookworm-slim
+ARG BASE=debian:trixie-slim
 FROM ${BASE}
 
 # The id is fixed, because volumes outlive the image.

@@ -23,7 +23,6 @@ import io.perigee.client.internal.shared.BorrowedTransport;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.OwnTopicCreation;
-import io.perigee.client.internal.shared.RecordCaches;
 import io.perigee.client.internal.shared.StepSubscriber;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.client.internal.shared.TransactionSession;
@@ -491,7 +490,6 @@ public final class PerigeeClient implements AutoCloseable
         finally
         {
             context.monitor().close(context::release, context.closeTimeoutNs());
-            RecordCaches.clear();
         }
     }
 

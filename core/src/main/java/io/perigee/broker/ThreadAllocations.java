@@ -42,7 +42,7 @@ final class ThreadAllocations
         int i = 0;
         for (final Map.Entry<String, Thread> thread : threads.entrySet())
         {
-            ids[i] = thread.getValue().getId();
+            ids[i] = thread.getValue().threadId();
             allocatedBytes[i++] = counters.allocatedBytes(thread.getKey());
         }
         threadIds = ids;
@@ -63,7 +63,7 @@ final class ThreadAllocations
         try
         {
             return bean instanceof com.sun.management.ThreadMXBean extended &&
-                extended.getThreadAllocatedBytes(Thread.currentThread().getId()) >= 0 ?
+                extended.getThreadAllocatedBytes(Thread.currentThread().threadId()) >= 0 ?
                 extended::getThreadAllocatedBytes : null;
         }
         catch (final UnsupportedOperationException | LinkageError ignore)

@@ -18,7 +18,7 @@ class ThreadAllocationsTest
     void shouldMeasureInThisJvm()
     {
         assertTrue(ThreadAllocations.meterOf(ManagementFactory.getThreadMXBean())
-            .applyAsLong(Thread.currentThread().getId()) > 0);
+            .applyAsLong(Thread.currentThread().threadId()) > 0);
     }
 
     @ParameterizedTest

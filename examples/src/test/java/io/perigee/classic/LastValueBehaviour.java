@@ -336,8 +336,7 @@ interface LastValueBehaviour extends Behaviour
         return consumer;
     }
 
-    /** Sends messages of the form KEY=BODY to the first queue. */
-    /** To the first queue, so the keys of last values must belong to the first broker. */
+    /** Sends messages of the form KEY=BODY to the first queue, so last values need keys of the first broker. */
     private static void send(final Application app, final String... texts) throws Exception
     {
         for (final String text : texts)

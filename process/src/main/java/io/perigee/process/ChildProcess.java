@@ -52,6 +52,7 @@ public class ChildProcess implements AutoCloseable
     }
 
     /** Start a process whose standard error has a file of its own. */
+    @SuppressWarnings("this-escape")
     public ChildProcess(final String name, final List<String> command, final Path output, final Path errors)
     {
         this.name = name;

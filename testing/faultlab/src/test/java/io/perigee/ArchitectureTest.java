@@ -73,7 +73,7 @@ abstract class ArchitectureTest
         check(classes().that().resideInAPackage("io.perigee.journal..")
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
-                "io.perigee.journal..", "io.perigee.settings", "org.agrona..", "java..", "com.sun.nio.file")
+                "io.perigee.journal..", "io.perigee.settings", "org.agrona..", "java..")
             .because("the journal does not depend on Aeron, Disruptor or the broker"));
     }
 

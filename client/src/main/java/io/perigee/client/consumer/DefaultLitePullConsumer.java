@@ -44,6 +44,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
     private final Map<String, SubscriptionExpression> subscription = new LinkedHashMap<>();
     private final Map<String, SubscriptionExpression> assignedExpressions = new HashMap<>();
     private final PollDispatcher messages = new PollDispatcher();
+    @SuppressWarnings("this-escape") // The monitor asks only after the start.
     private final QueueChangeMonitor monitor = new QueueChangeMonitor(this::fetchMessageQueues);
     private Set<MessageQueue> assigned = Set.of();
     private volatile boolean isAutoCommit = true;

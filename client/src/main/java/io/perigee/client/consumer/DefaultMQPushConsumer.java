@@ -101,6 +101,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
      *
      * @param customizedTraceTopic null for the default.
      */
+    @SuppressWarnings("this-escape")
     public DefaultMQPushConsumer(
         final String consumerGroup, final boolean enableMsgTrace, final String customizedTraceTopic)
     {

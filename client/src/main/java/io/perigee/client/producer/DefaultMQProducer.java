@@ -77,6 +77,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     /**
      * Create a producer in a {@link #setNamespaceV2(String) namespace}.
      */
+    @SuppressWarnings("this-escape")
     public DefaultMQProducer(final String namespace, final String producerGroup)
     {
         super(producerGroup);
@@ -88,6 +89,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
      *
      * @param customizedTraceTopic the topic for the trace records; null for the default trace topic.
      */
+    @SuppressWarnings("this-escape")
     public DefaultMQProducer(
         final String producerGroup, final boolean enableMsgTrace, final String customizedTraceTopic)
     {

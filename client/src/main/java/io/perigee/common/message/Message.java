@@ -17,6 +17,7 @@ public class Message implements Serializable
 
     private String topic;
     private int flag;
+    @SuppressWarnings("serial")
     private Map<String, String> properties = new CompactProperties();
     private byte[] body;
     private String transactionId;
@@ -70,6 +71,7 @@ public class Message implements Serializable
      * @param body           what is sent.
      * @param waitStoreMsgOK see {@link #setWaitStoreMsgOK(boolean)}.
      */
+    @SuppressWarnings("this-escape")
     public Message(
         final String topic,
         final String tags,

@@ -54,6 +54,7 @@ public abstract class SimulatedServer
      *
      * @param number of its host, from 1.
      */
+    @SuppressWarnings("this-escape") // No actor runs before the simulation does.
     protected SimulatedServer(
         final Simulation simulation,
         final SimulatedNetwork network,

@@ -38,13 +38,13 @@ final class FaultyStorageIo implements StorageIo
         onDeath = action;
     }
 
-    /** Cancel the death: the process has died in another way. */
     /** For accesses that are not the broker's. */
     SimulatedStorageIo delegate()
     {
         return delegate;
     }
 
+    /** Cancel the death: the process has died in another way. */
     void forgetDeath()
     {
         accessesUntilDeath = 0;

@@ -71,7 +71,7 @@ final class RetentionPolicy
     }
 
     /**
-     * Must the oldest segment go?
+     * Whether the oldest segment must go.
      *
      * @param ageMs          that all of the segment has at least.
      * @param logLengthBytes from the start of that segment to the end of the log.
@@ -93,13 +93,13 @@ final class RetentionPolicy
             Reason.DISK : Reason.NONE;
     }
 
-    /** Is the disk so full that it should be checked more often? */
+    /** Whether the disk is so full that it should be checked more often. */
     boolean isUrgent(final long usedBytes, final long availableBytes)
     {
         return isReached(urgentPercent, URGENT_RESERVES, usedBytes, availableBytes);
     }
 
-    /** Is the disk so full that messages must be refused? */
+    /** Whether the disk is so full that messages must be refused. */
     boolean refuses(final long usedBytes, final long availableBytes)
     {
         return isReached(refusePercent, REFUSE_RESERVES, usedBytes, availableBytes);

@@ -16,7 +16,7 @@ import java.util.BitSet;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * One file of a consume queue, and the file next to it that holds the checksums of its blocks:
+ * One file of a consume queue, and the file next to it that holds the checksums of its blocks.
  * <pre>
  *   &lt;20 digits&gt;                                  &lt;20 digits&gt;.crc
  *  +--------------------+--------------------+    +-------+-------+-------+-------+

@@ -1,7 +1,5 @@
 package io.perigee.journal.storage;
 
-import com.sun.nio.file.ExtendedOpenOption;
-
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -320,11 +318,24 @@ public final class FileStorageIo implements StorageIo
             }
             // With larger blocks the file can be opened, but each write of a page fails.
             return blockLength > StoragePages.PAGE_LENGTH ? null :
-                openChannel(file, Set.of(StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT));
+                openChannel(file, Set.of(StandardOpenOption.WRITE, directOption()));
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
             return null;
+        }
+    }
+
+    /** By name, because the compiler warns of each use of that class, and no annotation suppresses the warning. */
+    private static OpenOption directOption()
+    {
+        try
+        {
+            return (OpenOption)Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+        }
+        catch (final ReflectiveOperationException missing)
+        {
+            throw new UnsupportedOperationException(missing);
         }
     }
 

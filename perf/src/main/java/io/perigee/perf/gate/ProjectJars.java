@@ -29,7 +29,7 @@ record ProjectJars(String classPath, String server)
 {
     static final ProjectJars NONE = new ProjectJars("", "");
 
-    private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
+    private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
     private static final Pattern CLIENT = Pattern.compile("/perigee-client/([\\w.+-]+)/perigee-client-");
     private static final String SERVER_POM = """
         <project>

@@ -21,8 +21,7 @@ public final class JvmFlags
         "-Xms256m", "-Xmx256m",
         "-XX:+PerfDisableSharedMem",
         "-XX:+ExitOnOutOfMemoryError",
-        "-XX:+AlwaysPreTouch",
-        "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0");
+        "-XX:+AlwaysPreTouch");
     private static final int MAX_LAUNCHER_LENGTH = 1024 * 1024;
     private static final List<String> SERIAL = List.of("-XX:+UseSerialGC");
     private static final List<String> EPSILON = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC");

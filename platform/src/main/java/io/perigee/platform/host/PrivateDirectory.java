@@ -71,7 +71,7 @@ public final class PrivateDirectory
         }
     }
 
-    /** On macOS, Java 17 has no operations relative to an open directory. */
+    /** For systems on which Java has no operations relative to an open directory. */
     static void deleteByName(final Path directory) throws IOException
     {
         try (Stream<Path> paths = Files.walk(directory))

@@ -1,18 +1,14 @@
 package io.perigee.platform.thread;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
-
 /**
  * A thread that may outlive the application that creates it, because other applications of the process use it too.
  * An ordinary thread keeps its creator's class loader alive through its context class loader, its inheritable thread
- * locals, its thread group and, before JDK 24, the access context of the creator's stack. This one has none of these,
- * and the normal priority. It inherits only whether it is a daemon.
+ * locals and its thread group. This one has none of these, and the normal priority. It inherits only whether it is a
+ * daemon.
  */
 public final class SharedThread extends Thread
 {
     private static final ClassLoader OWN_LOADER = SharedThread.class.getClassLoader();
-    private static final boolean INHERITS_ACCESS_CONTEXT = Runtime.version().feature() < 24;
 
     private final Runnable task;
 
@@ -25,15 +21,8 @@ public final class SharedThread extends Thread
     }
 
     /** The thread is not started. */
-    @SuppressWarnings("removal")
     public static Thread create(final String name, final Runnable task)
     {
-        if (INHERITS_ACCESS_CONTEXT)
-        {
-            // The context of a privileged action ends at this frame.
-            return AccessController.doPrivileged((PrivilegedAction<Thread>)() -> new SharedThread(name, task));
-        }
-
         return new SharedThread(name, task);
     }
 

@@ -70,7 +70,7 @@ class SharedThreadTest
         assertEquals(Thread.NORM_PRIORITY, created.join().getPriority());
     }
 
-    @SuppressWarnings({"unchecked", "removal"})
+    @SuppressWarnings("unchecked")
     private Reference<ClassLoader> deploy(final Supplier<Thread> factory) throws Exception
     {
         final Loader loader = new Loader();
@@ -78,10 +78,6 @@ class SharedThreadTest
         constructor.setAccessible(true);
         final ThreadGroup group = (ThreadGroup)constructor.newInstance();
         created.complete(((Function<Supplier<Thread>, Thread>)group).apply(factory));
-        if (Runtime.version().feature() < 19 && group != created.join().getThreadGroup())
-        {
-            group.destroy(); // Until then the parent refers to the group.
-        }
 
         return new WeakReference<>(loader);
     }

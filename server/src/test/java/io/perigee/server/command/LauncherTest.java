@@ -48,7 +48,7 @@ class LauncherTest
             final String started = start(verb);
             assertTrue(started.startsWith("0007 "), started);
             assertTrue(started.contains(" -Dperigee.driver.access=group "), started);
-            assertTrue(started.contains(" -XX:GuaranteedSafepointInterval=0 "), started);
+            assertTrue(started.contains(" -XX:+PerfDisableSharedMem "), started);
             assertTrue(started.endsWith(" " + PerigeeCommand.class.getName() + " " + verb), started);
         }
     }
@@ -224,7 +224,7 @@ class LauncherTest
         // The launcher sees the cgroups of the test, and not those of the machine.
         Files.writeString(directory.resolve("scripts/java.sh"), Files.readString(SCRIPTS.resolve("support/java.sh"))
             .replace("/proc/self/", directory + "/proc/self/").replace("/sys/fs/", directory + "/sys/fs/"));
-        Files.writeString(directory.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(directory.resolve("java/release"), "JAVA_VERSION=\"25.0.1\"\n");
         final Path java = Files.writeString(
             directory.resolve("java/bin/java"), "#!/usr/bin/env bash\necho \"$(umask) $*\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));

@@ -85,21 +85,15 @@ final class OpenClients implements ClientObserver
 
     private static void shutDown(final Object client)
     {
-        if (client instanceof MQProducer producer)
+        switch (client)
         {
-            producer.shutdown();
-        }
-        else if (client instanceof MQPushConsumer consumer)
-        {
-            consumer.shutdown();
-        }
-        else if (client instanceof MQPullConsumer consumer)
-        {
-            consumer.shutdown();
-        }
-        else if (client instanceof LitePullConsumer consumer)
-        {
-            consumer.shutdown();
+            case MQProducer producer -> producer.shutdown();
+            case MQPushConsumer consumer -> consumer.shutdown();
+            case MQPullConsumer consumer -> consumer.shutdown();
+            case LitePullConsumer consumer -> consumer.shutdown();
+            default ->
+            {
+            }
         }
     }
 }

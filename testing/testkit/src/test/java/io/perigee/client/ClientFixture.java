@@ -52,6 +52,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * client's links and frames, a broker's disk, or a restart with other settings. Servers run only while
  * time passes.
  */
+@SuppressWarnings("this-escape")
 public abstract class ClientFixture implements ClientTransport, IdleStrategy
 {
     protected static final int ALWAYS = 1_000;

@@ -71,6 +71,7 @@ public final class TlsLibrary
         }
     }
 
+    @SuppressWarnings("restricted")
     private static void loadCopy(final InputStream library, final String name) throws IOException
     {
         final Path file = Files.createTempDirectory("perigee-tls").resolve(name).toAbsolutePath();

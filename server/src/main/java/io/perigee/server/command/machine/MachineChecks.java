@@ -233,7 +233,7 @@ public final class MachineChecks
         {
             case SETTING -> Finding.ok(SEGMENTATION_CHECK, text + SEGMENTATION + " is off");
             case JDK -> Finding.warning(SEGMENTATION_CHECK, text + "this JDK cannot set UDP_SEGMENT and UDP_GRO",
-                "for the highest rate over UDP, use OpenJDK 17 or 25");
+                "for the highest rate over UDP, use OpenJDK 25");
             case KERNEL -> Finding.warning(SEGMENTATION_CHECK, text + "this kernel lacks UDP_SEGMENT or UDP_GRO",
                 "for the highest rate over UDP, use Linux 5.0 or later");
         };

@@ -58,7 +58,7 @@ public final class DelaysDueCommand extends GroupFaultCommand
     public List<String> jvmOptions()
     {
         final List<String> options = new ArrayList<>(List.of("-Xms256m", "-XX:TieredStopAtLevel=4",
-            "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0", "-Dperigee.broker.warm.up=10s",
+            "-Dperigee.broker.warm.up=10s",
             "-XX:CompileCommandFile=" +
                 Path.of(System.getProperty("perigee.checkout", ""), "scripts", "support", "compiler-commands")));
         if (Runtime.getRuntime().availableProcessors() <= FEW_CORES)

@@ -62,6 +62,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private PathTable paths;
     private QuietStreams quiet = new QuietStreams(() -> 0);
 
+    @SuppressWarnings("this-escape") // Gaps are watched only after the first datagram.
     public CheckedReceiveEndpoint(
         final UdpChannel channel,
         final DataPacketDispatcher dispatcher,

@@ -270,7 +270,7 @@ final class WindowReader
         return LOST;
     }
 
-    /** JDK 17 throws only after a call into its runtime. Every compiler makes one for an array of such dimensions. */
+    /** The JVM throws only after a call into its runtime. Every compiler makes one for an array of such dimensions. */
     private void throwPendingFault()
     {
         Objects.requireNonNull(new byte[length & 1][0]);
