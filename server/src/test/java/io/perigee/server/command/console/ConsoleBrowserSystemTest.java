@@ -215,9 +215,10 @@ class ConsoleBrowserSystemTest
             browser.type("to", "earliest\n");
             browser.awaitText("main", "will reread up to 2 messages and skip no message", "read-only");
             assertTrue(browser.run("return document.querySelector('.danger').disabled").asBoolean());
+            // The page polls its console, so it must be left before that is closed.
+            browser.open(fixture.console.link());
         }
 
-        browser.open(fixture.console.link());
         browser.awaitText("#status", "may make changes");
         assertEquals("#/", browser.run("return location.hash").asString());
         browser.show("reset?group=risk&topic=orders&to=latest", "will reread no message and skip up to 1 message");
