@@ -16,7 +16,8 @@ import java.util.List;
 /**
  * The client's end of a link. The polling thread performs the steps of the handshake: subscribe to responses, create
  * the request publication with the correlation id of that subscription, and wait until the server has connected to
- * both.
+ * both. If that thread polls rarely, the conductor takes all steps but the last, because the server's timeouts would
+ * not allow a poll for each.
  */
 final class AeronClientLink extends AeronLink implements ClientLink
 {
@@ -39,6 +40,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private boolean needsTurn;
     private boolean hasWaited;
     private long startNs;
+    private long lastPollNs;
     private long subscriptionId = AeronConnection.NOT_NOW;
     private long publicationId = AeronConnection.NOT_NOW;
     private Subscription subscription;
@@ -252,20 +254,36 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return 0;
         }
 
-        takeTurn(nanoClock.nanoTime());
+        lastPollNs = nanoClock.nanoTime();
+        takeTurn(lastPollNs);
 
-        final long waitedNs = nanoClock.nanoTime() - startNs;
+        final long waitedNs = lastPollNs - startNs;
         if (waitedNs > connectTimeoutNs && !isProgressing())
         {
             onTimeout();
             return 0;
         }
 
+        return needsTurn ? 0 : takeSteps(true, waitedNs > OVERDUE_NS);
+    }
+
+    /** For the conductor. Returns whether the link has opened or ended. */
+    synchronized boolean prepareBetweenPolls()
+    {
+        if (AeronConnection.NOT_NOW != subscriptionId && nanoClock.nanoTime() - lastPollNs > OVERDUE_NS)
+        {
+            takeSteps(false, false);
+        }
+        return null != image() || super.isClosed();
+    }
+
+    private int takeSteps(final boolean mayOpen, final boolean isOverdue)
+    {
         try
         {
-            // A caller that polls rarely must not need a poll for each step.
             int steps = 0;
-            while (!needsTurn && null == image() && !super.isClosed() && connectStep(waitedNs > OVERDUE_NS) > 0)
+            while (null == image() && !super.isClosed() &&
+                (null == requests ? addStreams(isOverdue) > 0 : isPrepared() && mayOpen && open()))
             {
                 steps++;
             }
@@ -344,7 +362,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
     }
 
-    private int connectStep(final boolean isOverdue)
+    private int addStreams(final boolean isOverdue)
     {
         if (AeronConnection.NOT_NOW == subscriptionId)
         {
@@ -366,16 +384,11 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return AeronConnection.NOT_NOW == publicationId ? 0 : 1;
         }
 
-        if (null == requests)
-        {
-            requests = connection.tryGetPublication(publicationId, isOverdue);
-            return null == requests ? 0 : 1;
-        }
-
-        return isReady() ? 1 : 0;
+        requests = connection.tryGetPublication(publicationId, isOverdue);
+        return null == requests ? 0 : 1;
     }
 
-    private boolean isReady()
+    private boolean isPrepared()
     {
         if (null == requestMemory)
         {
@@ -410,11 +423,11 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return false;
         }
 
-        if (!responseMemory.isDone(connection))
-        {
-            return false;
-        }
+        return responseMemory.isDone(connection);
+    }
 
+    private boolean open()
+    {
         wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
         maxFrameLengthBytes(channels.lengths().payloadLength());
         image(responses);

@@ -23,6 +23,8 @@ import org.agrona.concurrent.SystemNanoClock;
 
 import java.io.File;
 import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -33,7 +35,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * try...} methods use that lock only if it is free, and fetch a result only after the conductor thread has received it:
  * otherwise Aeron would map the buffers on the caller's thread.
  * <p>
- * The conductor thread also preallocates the log buffers of links, between the duty cycles of Aeron's conductor.
+ * Between the duty cycles of Aeron's conductor, that thread preallocates the log buffers of links, and continues the
+ * handshakes of links that are polled rarely.
  */
 final class AeronConnection implements AutoCloseable
 {
@@ -66,6 +69,7 @@ final class AeronConnection implements AutoCloseable
     private final boolean isPreTouched;
     private final ManyToOneConcurrentArrayQueue<LogBufferPreallocator> allocations =
         new ManyToOneConcurrentArrayQueue<>(MAX_ALLOCATIONS);
+    private final Queue<AeronClientLink> connecting = new ConcurrentLinkedQueue<>();
     private final BufferUsers users = new BufferUsers();
     private volatile PathTable paths;
     private volatile boolean isClosing;
@@ -348,6 +352,7 @@ final class AeronConnection implements AutoCloseable
     void register(final AeronClientLink link)
     {
         users.add(link);
+        connecting.add(link);
     }
 
     /**
@@ -471,6 +476,11 @@ final class AeronConnection implements AutoCloseable
             if (invoker.isClosed())
             {
                 throw new AgentTerminationException();
+            }
+
+            if (!connecting.isEmpty())
+            {
+                connecting.removeIf(AeronClientLink::prepareBetweenPolls);
             }
 
             if (null == allocation)
