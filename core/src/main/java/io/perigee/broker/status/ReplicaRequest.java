@@ -10,9 +10,11 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.ReplicaReplyEncoder;
 import io.perigee.protocol.ReplicaRequestDecoder;
+import io.perigee.protocol.Staleness;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -105,6 +107,8 @@ public final class ReplicaRequest extends Request
             return reply.wrapAndApplyHeader(buffer, 0, header).status(status).encodedLength();
         }
 
+        final boolean isBehind =
+            ctx.replica().isSlave() && Staleness.BEHIND == ctx.replica().staleness(ctx.nanoClock().nanoTime());
         return reply.wrapAndApplyHeader(buffer, 0, header)
             .appendPosition(ctx.positions().append().get())
             .durablePosition(ctx.positions().durable().get())
@@ -119,7 +123,7 @@ public final class ReplicaRequest extends Request
             .diskFreeBytes(log.retention().diskFreeBytes())
             .retentionTimeMs(log.retention().timeMs())
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
-            .obstacles(ctx.replica().reportedObstacles())
+            .obstacles(ctx.replica().reportedObstacles() | Obstacle.STALE.bit(isBehind))
             .recordVersion(ctx.versions().committed())
             .delayedMessages(delayedMessages.getAsLong())
             .storedSteps(ctx.counters().stepsStored().get())

@@ -151,6 +151,20 @@ class KeepingTest extends WaitingFixture
             assertEquals(10 * YEAR_MS, admin(replica).describeReplica().storage().retentionTimeMs()));
     }
 
+    @Test
+    void shouldReportASlaveThatIsFarBehind()
+    {
+        start(false);
+        other.heldAgents.set(RaftSet.DISPATCHER);
+        send("late", 0);
+        set.pass(3 * SECOND_NS);
+        assertEquals(List.of(Obstacle.STALE), admin(other).describeReplica().obstacles());
+
+        other.heldAgents.clear();
+        set.pass(SECOND_NS);
+        assertEquals(List.of(), admin(other).describeReplica().obstacles());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldReportAReplicaThatLacksOldMessages(final boolean isRaft)
