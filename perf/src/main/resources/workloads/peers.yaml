@@ -1,6 +1,7 @@
 # The rows of "perigee perf compare --peers". "perigee perf run peers --row NAME" runs Perigee's side. For a peer's side,
 # add the keys of its entry under "against" with --set. The keys peer.* are settings in the peer's own names.
 # Each load meets Aeron Archive over shared memory, and the other peers with Ethernet's MTU.
+# docs/internals/benchmarks.md lists the settings that were tried.
 # Kafka is faster with a wider window than Perigee grants. NATS empties a wide one slowly.
 # Kafka syncs each partition by itself, so many topics need a long linger. RocketMQ batches only with one.
 # A side whose warm-up names a limit stays automatic when --warmup gives the other sides a time.
@@ -20,7 +21,12 @@ transport: udp
 network: ethernet
 producerRate: 1k
 against:
-  - {target: kafka, warmup: auto/2m}
+  - target: kafka
+    warmup: auto/2m
+    peer.producer.max.in.flight.requests.per.connection: 1
+    peer.producer.batch.size: 16384
+    peer.server.num.network.threads: 1
+    peer.server.num.io.threads: 1
   - {target: rocketmq, warmup: auto/2m, window: 4096}
   - {target: nats, warmup: auto/2m}
 ---
@@ -54,7 +60,12 @@ transport: udp
 network: ethernet
 producerRate: 10k
 against:
-  - {target: kafka, warmup: auto/2m}
+  - target: kafka
+    warmup: auto/2m
+    peer.producer.max.in.flight.requests.per.connection: 1
+    peer.producer.batch.size: 16384
+    peer.server.num.network.threads: 1
+    peer.server.num.io.threads: 1
   - {target: rocketmq, warmup: auto/2m, window: 4096}
   - {target: nats, warmup: auto/2m}
 ---
@@ -72,7 +83,7 @@ partitionsPerTopic: 16
 keys: 10k
 against:
   # Kafka handles one request of a connection at a time, so more in flight only shorten the batches between its syncs.
-  - {target: kafka, warmup: auto/2m, window: 65536, peer.producer.max.in.flight.requests.per.connection: 2}
+  - {target: kafka, warmup: auto/2m, window: 65536, peer.producer.max.in.flight.requests.per.connection: 1}
   - {target: rocketmq, warmup: auto/2m, linger: 10ms}
   - {target: nats, warmup: auto/2m, window: 2048}
 ---
@@ -188,7 +199,10 @@ warmup: 0
 producerRate: 1k
 figures: [catch-up]
 against:
-  - {target: kafka, window: 65536}
+  - target: kafka
+    window: 65536
+    peer.consumer.max.poll.records: 10000
+    peer.consumer.max.partition.fetch.bytes: 33554432
   - {target: rocketmq, backlog: 1m, linger: 10ms}
   - {target: nats, backlog: 1m}
 ---
