@@ -107,8 +107,7 @@ public final class ReplicaRequest extends Request
             return reply.wrapAndApplyHeader(buffer, 0, header).status(status).encodedLength();
         }
 
-        final boolean isBehind =
-            ctx.replica().isSlave() && Staleness.BEHIND == ctx.replica().staleness(ctx.nanoClock().nanoTime());
+        final boolean isBehind = Staleness.BEHIND == ctx.replica().staleness(ctx.nanoClock().nanoTime());
         return reply.wrapAndApplyHeader(buffer, 0, header)
             .appendPosition(ctx.positions().append().get())
             .durablePosition(ctx.positions().durable().get())
