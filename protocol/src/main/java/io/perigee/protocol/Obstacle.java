@@ -36,7 +36,7 @@ public enum Obstacle
     /** It is drained too. Readers that name the broker continue. */
     REMOVED("removed", "the broker was removed from the cluster, so no topic's route has it; stop it, or let it " +
         "join with its old messages by 'cluster resume', which moves keys", ErrorCode.BROKER_DRAINED),
-    /** A replica that hears its master or leader. Only its description has this one. */
+    /** A replica that is {@link Staleness#BEHIND}. The answer to a ReplicaRequest reports it. */
     STALE("stale", "the replica " + Staleness.BEHIND.predicate() + ", so a promotion could lose messages; wait " +
         "for it, or check its link and disk", ErrorCode.REPLICA_STALE);
 

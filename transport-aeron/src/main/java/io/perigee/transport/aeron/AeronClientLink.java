@@ -270,11 +270,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
     /** For the conductor. Returns whether the link has opened or ended. */
     synchronized boolean prepareBetweenPolls()
     {
-        if (AeronConnection.NOT_NOW != subscriptionId && nanoClock.nanoTime() - lastPollNs > OVERDUE_NS)
+        final boolean isFinished = null != image() || super.isClosed();
+        if (!isFinished && AeronConnection.NOT_NOW != subscriptionId && nanoClock.nanoTime() - lastPollNs > OVERDUE_NS)
         {
             takeSteps(false, false);
         }
-        return null != image() || super.isClosed();
+        return isFinished;
     }
 
     private int takeSteps(final boolean mayOpen, final boolean isOverdue)
@@ -282,9 +283,13 @@ final class AeronClientLink extends AeronLink implements ClientLink
         try
         {
             int steps = 0;
-            while (null == image() && !super.isClosed() &&
-                (null == requests ? addStreams(isOverdue) > 0 : isPrepared() && mayOpen && open()))
+            while (null == requests && addStreams(isOverdue) > 0)
             {
+                steps++;
+            }
+            if (null != requests && isPrepared() && mayOpen)
+            {
+                open();
                 steps++;
             }
             return steps;
@@ -426,7 +431,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         return responseMemory.isDone(connection);
     }
 
-    private boolean open()
+    private void open()
     {
         wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
         maxFrameLengthBytes(channels.lengths().payloadLength());
@@ -434,7 +439,6 @@ final class AeronClientLink extends AeronLink implements ClientLink
         publication(requests);
         turns.onOpened(this, nanoClock.nanoTime());
         openAction.run();
-        return true;
     }
 
     private void onImageClosed()
