@@ -23,6 +23,17 @@ public interface ClientTransport extends AutoCloseable
         return connect(address, lane);
     }
 
+    /**
+     * Start to listen to the shared stream of a broker, without waiting. Any thread; may allocate.
+     *
+     * @param channel the {@link SharedStreamSink#channel()} of that broker.
+     * @return null if this transport cannot listen to shared streams.
+     */
+    default SharedStreamSource join(final BrokerAddress address, final String channel)
+    {
+        return null;
+    }
+
     /** False if a broker is known to run on another host, so that its monotonic clock is not that of the client. */
     default boolean mayShareClock(final BrokerAddress address)
     {

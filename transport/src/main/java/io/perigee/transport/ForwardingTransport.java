@@ -33,6 +33,12 @@ public abstract class ForwardingTransport implements ClientTransport
     }
 
     @Override
+    public SharedStreamSource join(final BrokerAddress address, final String channel)
+    {
+        return target.join(address, channel);
+    }
+
+    @Override
     public boolean mayShareClock(final BrokerAddress address)
     {
         return target.mayShareClock(address);

@@ -49,6 +49,12 @@ public interface ServerTransport extends AutoCloseable
         return Map.of();
     }
 
+    /** For the agent of the delivery lane; null unless a shared stream is configured. */
+    default SharedStreamSink sharedStream()
+    {
+        return null;
+    }
+
     /** For a thread that polls the acceptors of all lanes, and does all writes to their links. */
     default Doorbell doorbell()
     {
