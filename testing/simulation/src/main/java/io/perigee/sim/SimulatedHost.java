@@ -10,6 +10,8 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.PortProbe;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.SharedStreamSink;
+import io.perigee.transport.SharedStreamSource;
 
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -40,6 +42,7 @@ public final class SimulatedHost
     private final List<SimulatedLink> links = new ArrayList<>();
     private final List<SimulatedAcceptor> acceptors = new ArrayList<>();
     private final List<SimulatedDatagramPort> ports = new ArrayList<>();
+    private final List<SharedStreamSource> sources = new ArrayList<>();
     private boolean isDown;
 
     SimulatedHost(final SimulatedNetwork network, final String address, final int actorId, final Runnable wake)
@@ -123,6 +126,7 @@ public final class SimulatedHost
         }
 
         links.clear();
+        sources.forEach(SharedStreamSource::close);
     }
 
     /** Number of the actor in the trace. */
@@ -182,6 +186,7 @@ public final class SimulatedHost
     private final class Server implements ServerTransport
     {
         private final BrokerAddress brokerAddress;
+        private final SharedStreamSink sharedStream = network.groups().sink(SimulatedHost.this);
 
         private Server(final BrokerAddress brokerAddress)
         {
@@ -196,6 +201,12 @@ public final class SimulatedHost
             network.listen(acceptor);
             acceptors.add(acceptor);
             return acceptor;
+        }
+
+        @Override
+        public SharedStreamSink sharedStream()
+        {
+            return sharedStream;
         }
 
         @Override
@@ -233,6 +244,7 @@ public final class SimulatedHost
     private final class Client implements ClientTransport
     {
         private final List<SimulatedLink> opened = new ArrayList<>();
+        private final List<SharedStreamSource> joined = new ArrayList<>();
 
         @Override
         public ClientLink connect(final BrokerAddress target, final Lane lane)
@@ -242,6 +254,15 @@ public final class SimulatedHost
             opened.add(link);
             network.after(network.delayNs(), () -> accept(link, target, lane));
             return link;
+        }
+
+        @Override
+        public SharedStreamSource join(final BrokerAddress target, final String channel)
+        {
+            final SharedStreamSource source = network.groups().join(SimulatedHost.this, channel);
+            sources.add(source);
+            joined.add(source);
+            return source;
         }
 
         @Override
@@ -261,6 +282,7 @@ public final class SimulatedHost
         public void close()
         {
             opened.forEach(SimulatedLink::close);
+            joined.forEach(SharedStreamSource::close);
         }
     }
 

@@ -21,6 +21,7 @@ public final class SimulatedNetwork
 {
     private final Simulation simulation;
     private final RandomGenerator random;
+    private final SimulatedGroups groups;
     private final List<SimulatedLink> links = new ArrayList<>();
     private final Map<String, SimulatedAcceptor> acceptors = new LinkedHashMap<>();
     private final Map<InetSocketAddress, SimulatedDatagramPort> ports = new LinkedHashMap<>();
@@ -40,6 +41,13 @@ public final class SimulatedNetwork
         this.simulation = simulation;
         this.settings = settings;
         random = simulation.random("network");
+        groups = new SimulatedGroups(this);
+    }
+
+    /** The shared streams of brokers. */
+    public SimulatedGroups groups()
+    {
+        return groups;
     }
 
     public NetworkSettings settings()
