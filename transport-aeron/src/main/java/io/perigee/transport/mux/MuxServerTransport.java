@@ -6,6 +6,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.SharedStreamSink;
 import io.perigee.transport.Sockets;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
@@ -61,6 +62,12 @@ public final class MuxServerTransport implements ServerTransport
     public Map<String, Thread> threads()
     {
         return transport.threads();
+    }
+
+    @Override
+    public SharedStreamSink sharedStream()
+    {
+        return transport.sharedStream();
     }
 
     @Override
