@@ -668,26 +668,28 @@
     <field name="damagedFile" id="9" type="int64" description="For CORRUPT: log position that its file is named by; -1 otherwise"/>
   </sbe:message>
 
-  <sbe:message name="WindowRequest" id="46" description="Asks for the tail window, or reports that the client has mapped it">
+  <sbe:message name="SharedOffer" id="46" description="The shared stream of the broker">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="epoch" id="3" type="int64" description="0 to ask; that of WindowReply to receive DirectStart from now on"/>
+    <field name="key" id="3" type="int64" description="The session id in its frames; 0 withdraws the offer"/>
+    <data name="channel" id="4" type="text"/>
   </sbe:message>
 
   <sbe:message name="WindowReply" id="47" description="The tail window of the broker">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host, or to withdraw an offer"/>
+    <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host"/>
     <field name="lengthBytes" id="4" type="int32" description="Without the header"/>
     <data name="path" id="6" type="text"/>
   </sbe:message>
 
-  <sbe:message name="DirectStart" id="48" description="The next messages of a pull are in the tail window, or in the frames of a pass">
+  <sbe:message name="DirectStart" id="48" description="The next messages of a pull come in the pass of the session">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64"/>
     <field name="nextQueueOffset" id="4" type="int64"/>
-    <field name="position" id="5" type="int64" description="Of that message, or of a record before it; -1 for frames"/>
+    <field name="position" id="5" type="int64" description="Of that message, or of a record before it"/>
+    <field name="isShared" id="6" type="int32" description="1 if the shared stream has the topic"/>
   </sbe:message>
 
   <sbe:message name="DirectReport" id="49" description="Progress of a pull after DirectStart, or of a client that is behind">
@@ -699,17 +701,30 @@
     <field name="creditLimitBytes" id="6" type="int64" description="-1: the client reads on; otherwise the broker sends records again, and counts credit from 0"/>
   </sbe:message>
 
-  <sbe:message name="PassRequest" id="57" description="The client reads a pass, and has not mapped the tail window">
+  <sbe:message name="PassRequest" id="57" description="How the client reads its pass; replaces the last such frame">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="mapsWindow" id="3" type="int32" description="1 if the broker may offer the window with a WindowReply"/>
+    <field name="source" id="3" type="int32" description="0 own stream, 1 tail window, 2 stream of the process, 3 shared stream"/>
+    <field name="window" id="4" type="int32" description="0 the client does not map it, 1 it would, 2 it asks for it"/>
+    <field name="creditLimitBytes" id="5" type="int64" description="For the bytes of blocks, cumulative in the session"/>
+    <group name="topics" id="6" dimensionType="groupSizeEncoding" description="Only for the stream of a process, which has no pulls">
+      <field name="topicId" id="7" type="int32"/>
+    </group>
   </sbe:message>
 
-  <sbe:message name="PassMark" id="58" description="The ends of the queues in a pass, or a sampled message in the tail window">
+  <sbe:message name="BlockPart" id="59" description="A part of a block of a log stream; an empty one makes the client return its pulls">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="blockOffset" id="3" type="int32" description="Where this part begins; 0 also discards an incomplete block"/>
+    <data name="slice" id="4" type="bytes"/>
+  </sbe:message>
+
+  <sbe:message name="PassMark" id="58" description="The ends of the queues in a pass, or a sampled message">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="samplePosition" id="3" type="int64" description="As the position in Trace; -1 for none"/>
     <field name="sentNs" id="4" type="int64" description="As in Trace"/>
+    <field name="checkedPosition" id="8" type="int64" description="The open pulls may read on, despite all records before it"/>
     <group name="ends" id="5" dimensionType="groupSizeEncoding">
       <field name="pullId" id="6" type="int64"/>
       <field name="maxQueueOffset" id="7" type="int64"/>

@@ -4,6 +4,7 @@ import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.client.internal.shared.SharedDefaults;
+import io.perigee.client.internal.shared.StreamSharing;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
@@ -103,6 +104,9 @@ public final class ClientContext extends Settings<ClientContext>
     /** Time that a pull waits at the broker for messages. */
     @Internal
     public static final Setting<Long> LONG_POLL = internal(SECONDS.toNanos(15));
+    /** Bytes of a log stream that are kept for the subscribers that share it, a power of two. */
+    @Internal
+    public static final Setting<Integer> STREAM_RING_LENGTH = internal(4 * 1024 * 1024);
     /** The time without traffic after which the client sends a keep-alive. */
     @Internal
     public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));
@@ -139,6 +143,7 @@ public final class ClientContext extends Settings<ClientContext>
     private static final int MAX_CLIENT_ID_LENGTH = 255;
 
     private ClientMonitor monitor = new ClientMonitor();
+    private StreamSharing streamSharing;
     private List<InetSocketAddress> nameServerAddresses;
     private ClientTransport transport;
     private boolean ownsTransport;
@@ -236,6 +241,13 @@ public final class ClientContext extends Settings<ClientContext>
     public ClientMonitor monitor()
     {
         return monitor;
+    }
+
+    @Internal
+    public synchronized StreamSharing streamSharing()
+    {
+        streamSharing = null == streamSharing ? StreamSharing.of(transport()) : streamSharing;
+        return streamSharing;
     }
 
     ClientContext monitor(final ClientMonitor ofOwner)

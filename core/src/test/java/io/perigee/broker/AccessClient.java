@@ -5,6 +5,8 @@ import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.KeepAliveEncoder;
+import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PolicyApplyEncoder;
 import io.perigee.transport.Lane;
 import org.agrona.MutableDirectBuffer;
@@ -20,6 +22,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static io.perigee.protocol.ErrorCode.OK;
@@ -45,6 +48,16 @@ final class AccessClient extends TestClient
         final ConnectReplyDecoder reply = new ConnectReplyDecoder().wrapAndApplyHeader(reply(), 0, replyHeader());
         sessionId = reply.sessionId();
         connectStatus = ErrorCode.of(reply.status());
+    }
+
+    /** With topics, the session becomes the stream of a process. */
+    void requestPass(final PassFrames.Window window, final int... topicIds)
+    {
+        final PassRequestEncoder request = begin(new PassRequestEncoder())
+            .source(PassFrames.Source.OWN_STREAM.ordinal()).window(window.ordinal()).creditLimitBytes(1 << 20);
+        final PassRequestEncoder.TopicsEncoder rows = request.topicsCount(topicIds.length);
+        IntStream.of(topicIds).forEach((topicId) -> rows.next().topicId(topicId));
+        send(request);
     }
 
     /** Start a frame whose fields are 0. */

@@ -25,7 +25,7 @@ import io.perigee.protocol.LogAckEncoder;
 import io.perigee.protocol.LogFetchEncoder;
 import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
-import io.perigee.protocol.PassRequestEncoder;
+import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PolicyReadEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
@@ -41,7 +41,6 @@ import io.perigee.protocol.TransactionQueryEncoder;
 import io.perigee.protocol.TransactionReadEncoder;
 import io.perigee.protocol.WaitQueryEncoder;
 import io.perigee.protocol.WatchEncoder;
-import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
@@ -77,7 +76,7 @@ class AccessFramesTest extends AccessFixture
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|RunAck|GroupMembers|GroupInfo|" +
         "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
-        ".*Notice|WaitList|PolicyPart|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
+        ".*Notice|WaitList|PolicyPart|BlockPart|SharedOffer|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
     private long timer;
@@ -357,8 +356,7 @@ class AccessFramesTest extends AccessFixture
             }),
             new Case("Credit", "client", ONLY, (t, c) -> c.send(c.begin(new CreditEncoder()))),
             new Case("PullStop", "client", ONLY, (t, c) -> c.send(c.begin(new PullStopEncoder()))),
-            new Case("WindowRequest", "client", ONLY, (t, c) -> c.send(c.begin(new WindowRequestEncoder()))),
-            new Case("PassRequest", "client", ONLY, (t, c) -> c.send(c.begin(new PassRequestEncoder()))),
+            new Case("PassRequest", "client", ONLY, (t, c) -> c.requestPass(PassFrames.Window.NONE)),
             new Case("GapReport", "client", ONLY, (t, c) -> c.send(c.begin(new GapReportEncoder()).groupName(""))),
             new Case("DirectReport", "client", ONLY, (t, c) -> c.send(c.begin(new DirectReportEncoder()))),
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->

@@ -10,10 +10,10 @@ import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupQueryEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PolicyApplyEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.WatchEncoder;
-import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
@@ -274,7 +274,7 @@ class AccessTest extends AccessFixture
         final AccessClient reader = connect(ANN, Lane.DELIVERY);
         reader.leaseGroupId = 1;
         reader.pull(1, 0, 0, 1000);
-        reader.send(reader.begin(new WindowRequestEncoder()));
+        reader.requestPass(PassFrames.Window.ASKED);
         assertEquals(ACCESS_DENIED, reader.status());
         assertEquals(0, reader.field("epoch"));
     }

@@ -189,11 +189,14 @@ final class FrameSamples
         add(begin(new RecordsEncoder()).putRecords(BODY, 0, BODY.length), new RecordsDecoder());
         add(begin(new RecordPartEncoder()).putSlice(BODY, 0, BODY.length), new RecordPartDecoder());
         add(begin(new PullEndEncoder()), new PullEndDecoder());
-        add(begin(new WindowRequestEncoder()), new WindowRequestDecoder());
+        add(begin(new SharedOfferEncoder()).channel("239.192.0.1:40123"), new SharedOfferDecoder());
+        add(begin(new BlockPartEncoder()).putSlice(BODY, 0, BODY.length), new BlockPartDecoder());
         add(begin(new WindowReplyEncoder()).path("/data/window"), new WindowReplyDecoder());
         add(begin(new DirectStartEncoder()), new DirectStartDecoder());
         add(begin(new DirectReportEncoder()), new DirectReportDecoder());
-        add(begin(new PassRequestEncoder()), new PassRequestDecoder());
+        final PassRequestEncoder passRequest = begin(new PassRequestEncoder());
+        passRequest.topicsCount(2).next().topicId(1).next().topicId(2);
+        add(passRequest, new PassRequestDecoder());
         final PassMarkEncoder passMark = begin(new PassMarkEncoder());
         passMark.endsCount(2).next().pullId(1).maxQueueOffset(7).next().pullId(2).maxQueueOffset(9);
         add(passMark, new PassMarkDecoder());

@@ -100,7 +100,7 @@ final class ProductionCode
         "io.perigee.client.internal.shared.ClientMonitor",
         "io.perigee.client.internal.shared.thread.AdminAgent",
         "io.perigee.client.internal.shared.thread.SharedRunner",
-        "io.perigee.client.internal.shared.thread.SharedTable",
+        "io.perigee.client.internal.shared.SharedTable",
         "io.perigee.client.internal.shared.thread.SharedTransport",
         "io.perigee.client.internal.shared.thread.Workers",
         "io.perigee.client.internal.classic.consumer.dispatch.ConsumeThreads",

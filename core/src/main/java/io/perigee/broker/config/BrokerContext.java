@@ -41,8 +41,10 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
@@ -146,6 +148,8 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> AUTO_CREATE_QUEUES = count(
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");
+    public static final Setting<String> SHARED_TOPICS = list("perigee.broker.shared.topics", "",
+        "Topics that the shared stream sends once for all hosts; with TLS each must be written as NAME:unencrypted.");
     public static final Setting<Integer> TRACE_INTERVAL = count(
         "perigee.broker.trace.interval", 1023, 0, 1_000_000,
         "The latency of one in this many messages is measured at each stage; 0 measures none.");
@@ -227,11 +231,13 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final long HANDSHAKE_TIMEOUT_NS = SECONDS.toNanos(2);
     /** Time after which a full disk is tried again. */
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
+    private static final String UNENCRYPTED = ":unencrypted";
 
     private final AtomicLong sessionIds = new AtomicLong();
     private final Signals signals = new Signals();
     private CpuBudget cpuBudget;
     private final Map<String, Integer> initialTopics = new TreeMap<>();
+    private final Set<String> sharedTopics = new HashSet<>();
 
     private JournalContext journal;
     private ServerTransport transport;
@@ -273,6 +279,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         checkTimes();
         checkLengths();
         checkCounts();
+        concludeSharedTopics();
         concludeRole();
         if (!journal.isConcluded())
         {
@@ -299,6 +306,22 @@ public final class BrokerContext extends Settings<BrokerContext>
         versions = new RecordVersions(journal.get(JournalContext.RECORD_FORMAT));
 
         return this;
+    }
+
+    private void concludeSharedTopics()
+    {
+        require(get(SHARED_TOPICS).isEmpty() == (null == transport.sharedStream()),
+            SHARED_TOPICS + " and perigee.broker.shared.stream go together: set both, or neither");
+        for (final String entry : get(SHARED_TOPICS).isEmpty() ? new String[0] : get(SHARED_TOPICS).split(" *, *"))
+        {
+            final boolean isStated = entry.endsWith(UNENCRYPTED);
+            final String name = entry.substring(0, entry.length() - (isStated ? UNENCRYPTED.length() : 0));
+            require(Names.isTopic(name), SHARED_TOPICS, "names of topics, each perhaps followed by " + UNENCRYPTED);
+            require(isStated || SecurityMode.OFF == securityMode, "any host that receives the shared stream can read " +
+                "and forge the messages of '" + name + "', whatever the policy says: write " + name + UNENCRYPTED +
+                " in " + SHARED_TOPICS + " to accept that, or remove the topic there");
+            sharedTopics.add(name);
+        }
     }
 
     private void concludeRole()
@@ -479,6 +502,12 @@ public final class BrokerContext extends Settings<BrokerContext>
     public Map<String, Integer> initialTopics()
     {
         return initialTopics;
+    }
+
+    /** The names in {@link #SHARED_TOPICS}. */
+    public Set<String> sharedTopics()
+    {
+        return sharedTopics;
     }
 
     public BrokerCounters counters()

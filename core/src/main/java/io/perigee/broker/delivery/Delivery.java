@@ -14,14 +14,12 @@ import io.perigee.broker.delivery.pull.PullScheduler;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.RecordPublisher;
 import io.perigee.broker.delivery.queue.CatchUpReader;
-import io.perigee.broker.delivery.queue.PassReader;
 import io.perigee.broker.delivery.queue.Passes;
 import io.perigee.broker.delivery.queue.PullAdapter;
 import io.perigee.broker.delivery.queue.QueueCursor;
 import io.perigee.broker.delivery.queue.QueuePulls;
 import io.perigee.broker.delivery.queue.TailReader;
 import io.perigee.broker.delivery.queue.VerifiedRecordReader;
-import io.perigee.broker.delivery.queue.WindowPublisher;
 import io.perigee.broker.delivery.sql.FilterAdapter;
 import io.perigee.broker.delivery.sql.FilterEvaluator;
 import io.perigee.broker.delivery.values.LastValueAdapter;
@@ -56,7 +54,6 @@ import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WatchDecoder;
-import io.perigee.protocol.WindowRequestDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
@@ -81,7 +78,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final PullDecoder pullDecoder = new PullDecoder();
     private final PullStopDecoder stopDecoder = new PullStopDecoder();
     private final TraceDecoder trace = new TraceDecoder();
-    private final WindowRequestDecoder windowDecoder = new WindowRequestDecoder();
     private final PassRequestDecoder passDecoder = new PassRequestDecoder();
     private final DirectReportDecoder reportDecoder = new DirectReportDecoder();
     private final LatencyTracer tracer;
@@ -125,8 +121,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.prefetcher = new Prefetcher(ctx, log, hotTail, () -> prefetcherSignal.run());
         this.evaluator = new FilterEvaluator(ctx, log, hotTail, () -> evaluatorSignal.run());
         this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
-        this.passes = new Passes(ctx, new WindowPublisher(ctx, log), new PassReader(ctx, log, hotTail, records, pulls),
-            pulls, dispatcher::messageCount);
+        this.passes = new Passes(
+            ctx, log, groups.topics(), pulls, prefetcher, dispatcher::messageCount, dispatcher::changePosition);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
@@ -230,7 +226,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 final DeliverySession session = sessions().get(i);
                 if (session.isReplying)
                 {
-                    passes.sendDueReply(session);
+                    passes.sendOffers(session);
                     publisher.keepAlive(session, nowNs);
                 }
             }
@@ -309,11 +305,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 }
                 break;
 
-            case WindowRequestDecoder.TEMPLATE_ID:
-                windowDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                passes.onWindowRequest(session, windowDecoder.epoch(), nowNs());
-                break;
-
             case DirectReportDecoder.TEMPLATE_ID:
                 reportDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 onReport(session);
@@ -363,15 +354,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         {
             return watches.onPart(session, buffer, offset);
         }
-        if (PassRequestDecoder.TEMPLATE_ID == templateId)
-        {
-            passDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-            passes.onPassRequest(session, 1 == passDecoder.mapsWindow(), nowNs());
-            return FrameAction.CONTINUE;
-        }
 
-        final ErrorCode status = FilterPartDecoder.TEMPLATE_ID == templateId ?
-            filters.onPart(session, buffer, offset) : shipper.onFrame(session, templateId, buffer, offset);
+        final ErrorCode status = switch (templateId)
+        {
+            case PassRequestDecoder.TEMPLATE_ID ->
+                passes.onRequest(session, passDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder), nowNs());
+            case FilterPartDecoder.TEMPLATE_ID -> filters.onPart(session, buffer, offset);
+            default -> shipper.onFrame(session, templateId, buffer, offset);
+        };
         if (ErrorCode.OK != status)
         {
             end(session, status);

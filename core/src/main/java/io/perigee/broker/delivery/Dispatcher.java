@@ -55,6 +55,7 @@ public final class Dispatcher implements Duty
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
     private final AtomicLong messageCount = new AtomicLong();
+    private final AtomicLong changePosition = new AtomicLong();
     /**
      * The number of the current wake-up round for waiting pulls. A queue that gets a message is marked with this
      * number, so that it is woken only once in a round, however many messages it gets.
@@ -86,6 +87,7 @@ public final class Dispatcher implements Duty
         plainMessages.set(plainPosition, lastPosition);
         reader.seek(startPosition);
         dispatch.reset(startPosition);
+        changePosition.set(startPosition);
     }
 
     @Override
@@ -149,6 +151,12 @@ public final class Dispatcher implements Duty
         return messageCount.getAcquire();
     }
 
+    /** End of the newest record that {@linkplain RecordType#mayEndPulls may end pulls}. Any agent. */
+    long changePosition()
+    {
+        return changePosition.getAcquire();
+    }
+
     WakeQueue wakeQueue()
     {
         return wakeQueue;
@@ -175,6 +183,10 @@ public final class Dispatcher implements Duty
         if (!RecordLayout.isPlainMessage(buffer, offset))
         {
             plainPosition = reader.cursor();
+            if (RecordType.mayEndPulls(type))
+            {
+                changePosition.setRelease(plainPosition);
+            }
             if (!lastValues.onRecord(reader))
             {
                 return 0;

@@ -63,7 +63,6 @@ import io.perigee.protocol.TransactionQueryDecoder;
 import io.perigee.protocol.TransactionReadDecoder;
 import io.perigee.protocol.WaitQueryDecoder;
 import io.perigee.protocol.WatchDecoder;
-import io.perigee.protocol.WindowRequestDecoder;
 import org.agrona.collections.Int2ObjectHashMap;
 
 import java.util.stream.IntStream;
@@ -82,11 +81,9 @@ public enum FrameRight
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
     READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID,
-        GapReportDecoder.TEMPLATE_ID),
+        GapReportDecoder.TEMPLATE_ID, DirectReportDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. Delivery also checks the topic of a watch list. */
     READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID, PullWatchDecoder.TEMPLATE_ID),
-    /** The tail window has all topics. A session with an identity gets the answer that there is none. */
-    WINDOW(WindowRequestDecoder.TEMPLATE_ID, DirectReportDecoder.TEMPLATE_ID),
     /** The sequencer checks the right that the kind of the request declares. */
     OF_KIND(TopicCreateDecoder.TEMPLATE_ID, TopicDescribeDecoder.TEMPLATE_ID, TopicAlterDecoder.TEMPLATE_ID,
         TopicDeleteDecoder.TEMPLATE_ID, BrokerAlterDecoder.TEMPLATE_ID, BrokerRemoveDecoder.TEMPLATE_ID,

@@ -71,6 +71,9 @@ public final class BrokerCounters
     public static final int TYPE_LOG_ORDER_LAG_BYTES = 7172;
     /** Those pulls that have ended because retention has passed them. */
     public static final int TYPE_LOG_ORDER_EXPIRED = 7173;
+    public static final int TYPE_SHARED_STREAM_BYTES = 7174;
+    /** The sessions that read the shared stream now. */
+    public static final int TYPE_SHARED_STREAM_READERS = 7175;
     /** Files of the key index that were damaged, and were rebuilt from the log. */
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
     /** Blocks of consume queues that were damaged and have been built again from the log. */
@@ -146,6 +149,8 @@ public final class BrokerCounters
     private final AtomicCounter logOrderMessages;
     private final AtomicCounter logOrderExpired;
     private final AtomicCounter logOrderLagBytes;
+    private final AtomicCounter sharedStreamBytes;
+    private final AtomicCounter sharedStreamReaders;
     private final AtomicCounter filters;
     private final AtomicCounter filterExamined;
     private final AtomicCounter filterPassed;
@@ -195,6 +200,8 @@ public final class BrokerCounters
         logOrderMessages = factory.newCounter(TYPE_LOG_ORDER_MESSAGES, "messages sent in log order");
         logOrderExpired = factory.newCounter(TYPE_LOG_ORDER_EXPIRED, "expired pulls in log order");
         logOrderLagBytes = factory.newCounter(TYPE_LOG_ORDER_LAG_BYTES, "lag in log order, bytes");
+        sharedStreamBytes = factory.newCounter(TYPE_SHARED_STREAM_BYTES, "bytes sent in the shared stream");
+        sharedStreamReaders = factory.newCounter(TYPE_SHARED_STREAM_READERS, "readers of the shared stream");
         filters = factory.newCounter(TYPE_FILTERS, "filters");
         filterExamined = factory.newCounter(TYPE_FILTER_EXAMINED, "messages examined by filters");
         filterPassed = factory.newCounter(TYPE_FILTER_PASSED, "messages passed by filters");
@@ -240,6 +247,16 @@ public final class BrokerCounters
     public AtomicCounter logOrderMessages()
     {
         return logOrderMessages;
+    }
+
+    public AtomicCounter sharedStreamBytes()
+    {
+        return sharedStreamBytes;
+    }
+
+    public AtomicCounter sharedStreamReaders()
+    {
+        return sharedStreamReaders;
     }
 
     public AtomicCounter logOrderLagBytes()

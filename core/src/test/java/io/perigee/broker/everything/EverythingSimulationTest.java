@@ -2,10 +2,9 @@ package io.perigee.broker.everything;
 
 import io.perigee.broker.everything.fault.FaultKind;
 import io.perigee.broker.everything.workload.Feature;
+import io.perigee.protocol.BlockPartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassMarkDecoder;
-import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.RunAckDecoder;
 import io.perigee.protocol.ShortSendDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
@@ -115,15 +114,9 @@ class EverythingSimulationTest
         final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("ONE_BROKER,PASS,DISCONNECT"), true), null);
         final MessageHeaderDecoder header = new MessageHeaderDecoder();
         final Set<Integer> missing = new HashSet<>(Set.of(ShortSendDecoder.TEMPLATE_ID, RunAckDecoder.TEMPLATE_ID,
-            WindowReplyDecoder.TEMPLATE_ID, PassMarkDecoder.TEMPLATE_ID, RecordsDecoder.TEMPLATE_ID));
+            WindowReplyDecoder.TEMPLATE_ID, PassMarkDecoder.TEMPLATE_ID, BlockPartDecoder.TEMPLATE_ID));
         run.world().network.tap((sender, receiver, buffer, offset, length) ->
-        {
-            if (RecordsDecoder.TEMPLATE_ID != header.wrap(buffer, offset).templateId() ||
-                PassFrames.PULL_ID == new RecordsDecoder().wrapAndApplyHeader(buffer, offset, header).pullId())
-            {
-                missing.remove(header.templateId());
-            }
-        });
+            missing.remove(header.wrap(buffer, offset).templateId()));
 
         run.run();
 

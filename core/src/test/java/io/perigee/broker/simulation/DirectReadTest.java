@@ -136,7 +136,7 @@ class DirectReadTest extends SubscriberCluster
     }
 
     @Test
-    void shouldCatchUpByPullsWhenItWasOvertakenAndReturn()
+    void shouldCatchUpWhenItWasOvertakenAndReturn()
     {
         subscribeActive(UnaryOperator.identity());
         member.limit = 0;
@@ -148,7 +148,11 @@ class DirectReadTest extends SubscriberCluster
         await(() -> DirectReadState.BEHIND == subscriber.directReadState());
 
         assertReceived(sent);
-        assertTrue(subscriber.directMessages() > 0 && subscriber.directMessages() < sent.size() / 2);
+        final long directCount = subscriber.directMessages();
+        assertTrue(directCount < sent.size() / 2, "from the window: " + directCount);
+        send(10, (i) -> message(i % 2, "after" + i));
+        assertReceived(sent);
+        assertTrue(subscriber.directMessages() > directCount);
         assertEquals(List.of(), member.events);
     }
 

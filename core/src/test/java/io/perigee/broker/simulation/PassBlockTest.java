@@ -4,7 +4,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.sim.NetworkSettings;
@@ -195,7 +194,7 @@ class PassBlockTest extends SubscriberCluster
     private void onFrame(final DirectBuffer buffer, final int offset)
     {
         if (RecordsDecoder.TEMPLATE_ID == header.wrap(buffer, offset).templateId() &&
-            PassFrames.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId())
+            JoinedBlocks.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId())
         {
             passedMessages += records.recordCount();
         }

@@ -16,9 +16,9 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.platform.idle.WaitPlan;
+import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassMarkDecoder;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.RecordsDecoder;
@@ -47,7 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Subscribers with default settings, which get one pass through the log: from the window, or in frames. */
+/** Subscribers with default settings, which get one pass through the log: from the window, or in their own stream. */
 class PassTest extends SubscriberCluster
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -281,7 +281,7 @@ class PassTest extends SubscriberCluster
 
     @ParameterizedTest
     @EnumSource
-    void shouldCatchUpByPullsWhenTheWindowWasOverwritten(final Source source)
+    void shouldCatchUpInItsStreamWhenTheWindowWasOverwritten(final Source source)
     {
         subscribeInPass(source, UnaryOperator.identity());
         member.limit = 0;
@@ -292,7 +292,7 @@ class PassTest extends SubscriberCluster
         member.limit = 10;
 
         assertReceived(sent);
-        assertTrue(pulledMessages > 0);
+        assertTrue(pulledMessages < 400, "pulled: " + pulledMessages);
         settle(source);
         assertEquals(List.of(), member.events);
     }
@@ -360,12 +360,13 @@ class PassTest extends SubscriberCluster
         final Quotas quotas = new Quotas(Quotas.UNSET, Quotas.MIN_BYTES_PER_SECOND, Quotas.UNSET);
         node.administer((admin) -> admin.applyPolicy(TestIdentities.policy("read:" + TOPIC, quotas)));
 
-        // The pause follows a frame, and the first long frame comes within this time.
-        flow(70, 8, (i) -> own(i % QUEUES, i + "x".repeat(100)));
         final int receivedCount = received.size();
-        flow(20, 8, (i) -> own(i % QUEUES, i + "x".repeat(100)));
-
-        assertEquals(receivedCount, received.size());
+        final long startNs = simulation.nowNs();
+        flow(200, 8, (i) -> own(i % QUEUES, i + "x".repeat(100)));
+        // The pause follows a block, and the rate may be exceeded by a quarter of a second.
+        final long allowedBytes = BlockLayout.MAX_LENGTH +
+            Quotas.MIN_BYTES_PER_SECOND * (simulation.nowNs() - startNs + 250_000_000) / 1_000_000_000;
+        assertTrue(100L * (received.size() - receivedCount) < allowedBytes, "received: " + received.size());
         assertReceived(sent);
     }
 
@@ -587,7 +588,7 @@ class PassTest extends SubscriberCluster
         markCount += PassMarkDecoder.TEMPLATE_ID == templateId ? 1 : 0;
         if (RecordsDecoder.TEMPLATE_ID == templateId)
         {
-            final boolean isOfPass = PassFrames.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId();
+            final boolean isOfPass = JoinedBlocks.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId();
             passedMessages += isOfPass ? records.recordCount() : 0;
             pulledMessages += isOfPass ? 0 : records.recordCount();
             framesToMembers.accept(buffer.getStringWithoutLengthAscii(offset, length));

@@ -74,6 +74,17 @@ public final class RecordType
         return MESSAGE == type || isBatch(type);
     }
 
+    /** Whether a record may take a lease, a permission or a right from a reader. True for a type that is not known. */
+    public static boolean mayEndPulls(final int type)
+    {
+        return switch (type)
+        {
+            case MESSAGE, BATCH, PACKED_BATCH, PADDING, OFFSETS, TOPIC, GROUP -> false;
+            case DELAYED, TIMER, TIMER_COPY, TIMER_MARK, TIMER_USAGE, HALF, TRANSACTION_END -> false;
+            default -> true;
+        };
+    }
+
     /** Whether a record has the entries of {@link BatchLayout}. */
     public static boolean isBatch(final int type)
     {

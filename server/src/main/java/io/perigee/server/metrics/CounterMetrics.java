@@ -38,6 +38,8 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_ROUTER_OVERFLOWS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SEGMENTS_REMOVED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SESSIONS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SESSIONS_REFUSED;
+import static io.perigee.broker.state.BrokerCounters.TYPE_SHARED_STREAM_BYTES;
+import static io.perigee.broker.state.BrokerCounters.TYPE_SHARED_STREAM_READERS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SHIPPED_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVE_LAG_BYTES;
@@ -88,6 +90,9 @@ public final class CounterMetrics implements CounterFactory
             "Pulls in log order that have ended because retention has passed them."),
         new Metric(TYPE_LOG_ORDER_LAG_BYTES, "perigee_log_order_lag_bytes",
             "Bytes of the log that the slowest subscriber in log order has still to read."),
+        new Metric(TYPE_SHARED_STREAM_BYTES, "perigee_shared_stream_bytes_total", "Bytes sent in the shared stream."),
+        new Metric(TYPE_SHARED_STREAM_READERS, "perigee_shared_stream_readers",
+            "Subscribers that read the shared stream now."),
         new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),
         new Metric(TYPE_FILTER_EXAMINED, "perigee_filter_examined_total", "Messages examined by SQL filters."),
         new Metric(TYPE_FILTER_PASSED, "perigee_filter_passed_total", "Messages that have passed SQL filters."),

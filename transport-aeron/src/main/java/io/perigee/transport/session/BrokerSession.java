@@ -408,6 +408,11 @@ public final class BrokerSession
         return handshake;
     }
 
+    public boolean isInSharedMemory()
+    {
+        return null != link && link.isSharedMemory();
+    }
+
     /** Of the broker; null without a link that has TLS. */
     public Identity identity()
     {

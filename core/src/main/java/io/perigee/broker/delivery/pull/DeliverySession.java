@@ -31,14 +31,14 @@ public final class DeliverySession extends Session
     long retryNs;
     /** Of the frames of all its pulls. */
     long claimedBytes;
+    /** The pulls that have ended, and whose last frame is not sent yet. */
+    int endingCount;
     /** Serves many pulls in one pass through the log; null unless the client has asked for that. */
     public PullSource pass;
     /** Bytes of a SQL filter without room that are still to arrive. */
     public int refusedFilterBytes;
 
     private final TopicTable topics;
-    /** Null until the pass has had more records at once than a frame holds. */
-    private PassBlock block;
     private long stoppedLag;
     private long stoppedReportNs;
 
@@ -49,16 +49,10 @@ public final class DeliverySession extends Session
         retryNs = nowNs;
     }
 
-    /** Whether no part of a block is left, after those that the link has room for. */
-    boolean tryEndBlock()
+    /** Whether the client has got the end of each pull that has ended. */
+    public boolean knowsAllEnds()
     {
-        return null == block || block.sendRest(this);
-    }
-
-    PassBlock block()
-    {
-        block = null == block ? new PassBlock() : block;
-        return block;
+        return 0 == endingCount;
     }
 
     /** Check the right to a watch list, which costs time for each message of its topic. Audits a refusal. */

@@ -96,6 +96,11 @@ public final class PullScheduler
         this.liveLength = Stretch.fullLength(ctx.journal().get(JournalContext.SEGMENT_LENGTH)) / LIVE_DIVISOR;
     }
 
+    public RecordPublisher publisher()
+    {
+        return publisher;
+    }
+
     public void onStart(final long nowNs)
     {
         nextTickNs = nowNs + TICK_NS;
@@ -220,6 +225,7 @@ public final class PullScheduler
             case ENDING ->
             {
                 pull.source().close();
+                pull.session().endingCount++;
                 ending.addLast(pull);
             }
             default ->
@@ -327,7 +333,7 @@ public final class PullScheduler
         final DeliverySession session = pull.session();
         final long claimedBytes = session.claimedBytes;
         int sent = 0;
-        while (sent < frameLimit && budget.isLeft() && publisher.endBlock(session) && send(pull, nowNs))
+        while (sent < frameLimit && budget.isLeft() && send(pull, nowNs))
         {
             // A block counts with all its frames.
             final int length = (int)(session.claimedBytes - claimedBytes);
@@ -398,6 +404,7 @@ public final class PullScheduler
             return 0;
         }
         pull.session().lastSentNs = nowNs;
+        pull.session().endingCount--;
         pull.session().pulls.remove(pull.id());
         drop(pull);
         return 1;

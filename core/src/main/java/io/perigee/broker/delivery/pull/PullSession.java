@@ -17,10 +17,8 @@ public final class PullSession
         LONG_POLL,
         /** Credit from its client. */
         NO_CREDIT,
-        /** Its client, which reads the tail window itself. */
+        /** Its client, which reads it in the pass of the session. */
         DIRECT,
-        /** Nothing of its own: the frames of its session's pass have its messages. */
-        IN_PASS,
         /** The prefetcher, which brings its next messages into memory, or the evaluator of its filter. */
         PREFETCH,
         /** Housekeeping, which opens or repairs a part of its queue. */
@@ -54,7 +52,7 @@ public final class PullSession
     /** Null unless a user reads a topic that exists. */
     public PullAccess access;
     /** Whether it has reached the end of its messages, and has not been late since. */
-    boolean hasCaughtUp;
+    public boolean hasCaughtUp;
 
     private final DeliverySession session;
     private final long id;

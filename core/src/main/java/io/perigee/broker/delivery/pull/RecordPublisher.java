@@ -13,7 +13,6 @@ import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PullEndEncoder;
 import io.perigee.protocol.RecordPartEncoder;
 import io.perigee.protocol.RecordsEncoder;
@@ -67,7 +66,6 @@ public final class RecordPublisher
     /** Of the messages as records of their own. */
     private int expandedLength;
     private PullSession pull;
-    private int frameRoom;
     private int maxLength;
     private long credit;
     private long cycle;
@@ -101,12 +99,11 @@ public final class RecordPublisher
         return cycle == session.blockedCycle;
     }
 
-    /** Begin a frame without records. That of a pass may grow into a {@link PassBlock}. */
+    /** Begin a frame without records. */
     public void begin(final PullSession newPull)
     {
         pull = newPull;
-        frameRoom = pull.session().link().maxFrameLengthBytes() - RECORDS_HEADER_LENGTH;
-        maxLength = PassFrames.PULL_ID == pull.id() ? PassFrames.MAX_BLOCK_LENGTH : frameRoom;
+        maxLength = pull.session().link().maxFrameLengthBytes() - RECORDS_HEADER_LENGTH;
         credit = pull.creditLimit - pull.sentBytes;
         sliceCount = 0;
         recordCount = 0;
@@ -203,17 +200,7 @@ public final class RecordPublisher
         {
             return false;
         }
-        if (isParted())
-        {
-            return sendPart(nextOffset, maxOffset);
-        }
-        return totalLength > frameRoom ? startBlock() : sendRecords(nextOffset, maxOffset);
-    }
-
-    /** Send what is left of a block; false if the session has no room, and is blocked for this cycle. */
-    boolean endBlock(final DeliverySession session)
-    {
-        return session.tryEndBlock() || onBlocked(session);
+        return isParted() ? sendPart(nextOffset, maxOffset) : sendRecords(nextOffset, maxOffset);
     }
 
     /**
@@ -258,20 +245,6 @@ public final class RecordPublisher
         session.nextSendSequence++;
         pull.sentBytes += expandedLength;
         pull.isUnconfirmed = false;
-        return true;
-    }
-
-    private boolean startBlock()
-    {
-        final DeliverySession session = pull.session();
-        if (!endBlock(session) || !copySlices(session.block().records(), 0))
-        {
-            return false;
-        }
-        session.block().start(totalLength);
-        session.claimedBytes += totalLength;
-        pull.sentBytes += expandedLength;
-        endBlock(session);
         return true;
     }
 
@@ -375,6 +348,12 @@ public final class RecordPublisher
                 .handledNs(0);
             link.commit();
         }
+    }
+
+    /** Whether a session should read the messages at a position from another replica. */
+    public boolean suggestsSlave(final DeliverySession session, final long position)
+    {
+        return !positions.term().isFollowing() && shipper.suggestedBrokerId(position, session.id) > 0;
     }
 
     private int suggestion(final long nextOffset, final long maxOffset)
@@ -491,19 +470,14 @@ public final class RecordPublisher
         return false;
     }
 
-    /** Claim a frame, after the end of a block; false if the session has no room, and is blocked for this cycle. */
+    /** Claim a frame; false if the session has no room, and is blocked for this cycle. */
     public boolean claim(final DeliverySession session, final int length)
     {
-        if (session.tryEndBlock() && session.tryClaim(length))
+        if (session.tryClaim(length))
         {
             session.claimedBytes += length;
             return true;
         }
-        return onBlocked(session);
-    }
-
-    private boolean onBlocked(final DeliverySession session)
-    {
         session.blockedCycle = cycle;
         session.retryNs = nowNs + RETRY_NS;
         return false;

@@ -1,6 +1,5 @@
 package io.perigee.broker.delivery.queue;
 
-import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.Stretch;
 import io.perigee.broker.lastvalue.LastValue;
@@ -108,10 +107,6 @@ public abstract class CursorSource implements PullSource
         if (cursor.selection.isRouted())
         {
             pulls.checkRouted(cursor, nowNs);
-        }
-        else if (PullSession.State.IN_PASS == cursor.pull.state())
-        {
-            pulls.passes.checkSilence(cursor, nowNs);
         }
     }
 

@@ -18,6 +18,12 @@ final class LogShare
         return isLarge;
     }
 
+    /** Whether it is not large, and the last review did not contradict that. */
+    boolean isSmall()
+    {
+        return !isLarge && 0 == contraryCount;
+    }
+
     /** Count the messages that the queue of a pull has got since the last call. */
     void count(final QueueCursor cursor)
     {
@@ -30,20 +36,16 @@ final class LogShare
      * Judge the messages since the last review.
      *
      * @param minCount the fewest that are a large share.
-     * @return whether the result has changed.
      */
-    boolean review(final long minCount)
+    void review(final long minCount)
     {
         final boolean seemsLarge = messageCount >= minCount;
         messageCount = 0;
         contraryCount = seemsLarge == isLarge ? 0 : contraryCount + 1;
-        if (contraryCount < CONTRARY_REVIEWS)
+        if (CONTRARY_REVIEWS == contraryCount)
         {
-            return false;
+            contraryCount = 0;
+            isLarge = seemsLarge;
         }
-
-        contraryCount = 0;
-        isLarge = seemsLarge;
-        return true;
     }
 }

@@ -4,113 +4,188 @@ import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.Stretch;
+import io.perigee.broker.delivery.stream.BlockWriter;
+import io.perigee.broker.delivery.stream.LogStream;
+import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassFrames.Source;
+import io.perigee.protocol.PassFrames.Window;
+import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PullEndEncoder;
+import io.perigee.transport.Link;
+import org.agrona.collections.IntArrayList;
 
 /**
- * One <i>pass</i> through the log serves many pulls of a session together. Either the client makes it in the tail
- * window, or the {@link PassReader} makes it and sends frames. For those frames the pass takes turns like a pull. It
- * reads only memory, so it is always live, and it ends with its session. Owned by the delivery agent.
+ * One <i>pass</i> through the log serves many pulls of a session together. The client reads it from the
+ * {@link Source} that it has named last. Only for {@link Source#OWN_STREAM} does the broker send it, as a
+ * {@link LogStream} that takes turns like a pull. The stream of a process is a pass without pulls, for whole topics.
+ * Owned by the delivery agent.
  */
 final class Pass implements PullSource
 {
-    /** How far the client has the tail window. */
-    enum Window
+    /** What the stream of the session does. */
+    enum State
     {
-        /** The client cannot map it, or does not want to. */
-        NONE,
-        /** The client will map it when the broker offers it. */
-        WELCOME,
-        OFFERED,
-        MAPPED
+        /** Nothing: no pull has joined, or the client reads another source. */
+        OFF,
+        /** It has the messages of all pulls from its position on. */
+        STREAMING,
+        /** The frame that ends it is due. That makes the client return all pulls, whatever its source is. */
+        ENDING,
+        /** No pull joins until the client has returned all. */
+        ENDED
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.ENDING, State.ENDED)
+        .from(State.OFF, State.ENDING)
+        .from(State.STREAMING, State.ENDING)
+        .fromAny(State.OFF, State.STREAMING);
+    /** A late stream ends when it has passed so many bytes more than {@link #MAX_BYTES_PER_WANTED} allows. */
+    private static final int MAX_WASTED_LENGTH = 16 * 1024 * 1024;
+    private static final int MAX_BYTES_PER_WANTED = 8;
 
     final DeliverySession session;
     final PullSession pull;
-    final PassCursors inWindow = new PassCursors();
-    final PassCursors inFrames = new PassCursors();
+    final PassCursors cursors;
+    /** Empty unless this is the stream of a process. */
+    final IntArrayList topicIds = new IntArrayList(0, IntArrayList.DEFAULT_NULL_VALUE);
+    final LogStream stream;
     final LogShare share = new LogShare();
 
+    Source source = Source.OWN_STREAM;
     Window window = Window.NONE;
-    /** Whether the client has asked for the window itself, and reads all pulls there whatever its share is. */
-    boolean insistsOnWindow;
-    /** Whether the client is yet to learn that the window is offered or withdrawn. */
-    boolean isWindowReplyDue;
-    /** Whether the client has left an offer unanswered since the last review, as it does while it polls rarely. */
-    boolean isOfferDeferred;
-    /** Whether it stands in the list of the passes that have pulls. */
+    boolean isWindowOffered;
+    boolean isSharedOffered;
+    /** Whether it stands in the list of the passes that have work. */
     boolean isListed;
-
-    /** The record that the next frame starts in, and the distance of its next entry; 0 before the record. */
-    long recordPosition;
-    int distance;
-
-    /** The pulls that {@link PassMarks} has yet to examine, the index of the next one, and the earliest time. */
+    /** The change of the log after which {@link PassMarks} has last told the client that its pulls may read on. */
+    long markedChange = -1;
+    /** The pulls that it has yet to examine, the index of the next one, and the earliest time. */
     int unmarkedCount;
     int markIndex;
     long nextMarkNs;
+    long nextSampleNs;
 
-    private final PassReader reader;
+    private final Passes passes;
+    private State state = State.OFF;
+    private long wastedLength;
 
-    Pass(final DeliverySession session, final PassReader reader, final long nowNs)
+    Pass(final DeliverySession session, final Passes passes, final PassRequestDecoder request, final long nowNs)
     {
         this.session = session;
-        this.reader = reader;
+        this.passes = passes;
+        this.cursors = new PassCursors(passes.topics);
         this.nextMarkNs = nowNs;
-        this.pull = new PullSession(session, PassFrames.PULL_ID, Long.MAX_VALUE, Long.MAX_VALUE);
+        this.nextSampleNs = nowNs;
+        this.pull = new PullSession(session, 0, Long.MAX_VALUE, 0);
+        request.topics().forEach((row) -> topicIds.addInt(row.topicId()));
+        this.stream = new LogStream(isOfProcess() ? topicIds::containsInt : cursors);
         pull.turnTo(this);
         pull.transition(PullSession.State.LONG_POLL, "no pull has joined");
     }
 
-    /** Null unless the client has asked for a pass or for the window. */
+    /** Null unless the client has asked for a pass. */
     static Pass of(final DeliverySession session)
     {
         return (Pass)session.pass;
     }
 
-    /** Whether its pulls are handed over to frames, and not to the window. */
-    boolean takesFrames()
+    boolean isOfProcess()
     {
-        return Window.NONE == window || Window.OFFERED == window && isOfferDeferred && !insistsOnWindow;
+        return !topicIds.isEmpty();
     }
 
-    boolean isEmpty()
+    State state()
     {
-        return inWindow.isEmpty() && inFrames.isEmpty();
+        return state;
     }
 
-    @Override
-    public void beginTurn()
+    void transition(final State next)
     {
-        reader.beginTurn();
+        state = TRANSITIONS.check(state, next);
+    }
+
+    /** Start the stream at a record. */
+    void start(final long position)
+    {
+        transition(State.STREAMING);
+        stream.start(position);
+        pull.prefetch.forget();
+        wastedLength = 0;
+    }
+
+    /** Make the client return all pulls. */
+    void end()
+    {
+        if (State.OFF == state || State.STREAMING == state)
+        {
+            transition(State.ENDING);
+        }
+    }
+
+    /** Whether the stream has a frame to send, or records to examine up to a position. */
+    boolean hasWork(final long endPosition)
+    {
+        return State.ENDING == state ||
+            State.STREAMING == state && (stream.hasRest() || stream.position() < endPosition);
     }
 
     @Override
     public boolean send(final long nowNs)
     {
-        return reader.send(this, nowNs);
+        if (!hasWork(passes.endPosition()))
+        {
+            pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
+            return false;
+        }
+        final Link link = session.link();
+        if (State.ENDING == state)
+        {
+            stream.start(stream.recordPosition());
+            if (passes.publisher.claim(session, LogStream.PART_HEADER_LENGTH))
+            {
+                stream.sendFrame(link, session.id, session.nextSendSequence++);
+                transition(State.ENDED);
+            }
+            return false;
+        }
+        if (!stream.hasRest())
+        {
+            write(nowNs);
+        }
+
+        final long sentBytes = pull.sentBytes;
+        while (stream.hasRest() && passes.publisher.claim(session, stream.frameLength(link)))
+        {
+            pull.sentBytes += stream.sendFrame(link, session.id, session.nextSendSequence++);
+        }
+        if (stream.hasRest())
+        {
+            stream.keepRest();
+        }
+        return pull.sentBytes > sentBytes;
     }
 
     @Override
     public long position()
     {
-        return AT_END;
+        return State.STREAMING == state ? stream.position() : AT_END;
     }
 
     @Override
     public long sentOffset()
     {
-        return recordPosition + distance;
+        return stream.position();
     }
 
     @Override
     public long endOffset()
     {
-        return reader.endPosition();
+        return passes.endPosition();
     }
 
-    /** The reader checks each pull for itself. */
+    /** {@link Passes} checks the pulls. */
     @Override
     public ErrorCode readStatus()
     {
@@ -120,12 +195,53 @@ final class Pass implements PullSource
     @Override
     public long prefetch(final long from, final Stretch stretch)
     {
-        throw new IllegalStateException("a pass reads only the tail window");
+        return stretch.addRecords(from);
     }
 
     @Override
     public void describeEnd(final PullEndEncoder end)
     {
         throw new IllegalStateException("a pass has no last frame");
+    }
+
+    private void write(final long nowNs)
+    {
+        final BlockWriter writer = passes.writer;
+        final long credit = pull.creditLimit - pull.sentBytes;
+        if (!pull.hasCredit())
+        {
+            pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
+        }
+        else if (isOfProcess())
+        {
+            passes.publisher.budget().onBytes(writer.writeLive(stream, passes.endPosition(), credit));
+        }
+        // A whole record may hold messages of a pull that has ended.
+        else if (session.knowsAllEnds() && isInMemory(nowNs))
+        {
+            final int passedLength = writer.write(stream, pull.prefetch.end(), passes.endPosition(), credit);
+            final long wantedLength = stream.restLength();
+            passes.publisher.budget().onBytes(passedLength);
+            wastedLength = Math.max(0, wastedLength + passedLength - MAX_BYTES_PER_WANTED * wantedLength);
+            wastedLength = pull.hasCaughtUp ? 0 : wastedLength;
+            if (!stream.hasRest() && writer.isStuck() || wastedLength > MAX_WASTED_LENGTH)
+            {
+                end();
+            }
+        }
+    }
+
+    /** If not, the stream waits for the prefetcher. */
+    private boolean isInMemory(final long nowNs)
+    {
+        final long position = stream.recordPosition();
+        pull.prefetch.forgetIfOld(nowNs);
+        if (position >= pull.prefetch.end() && position < passes.writer.hotPosition())
+        {
+            passes.prefetcher.await(pull, position);
+            return false;
+        }
+        passes.prefetcher.stayAhead(pull, position);
+        return true;
     }
 }

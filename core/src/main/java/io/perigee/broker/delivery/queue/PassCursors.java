@@ -1,15 +1,45 @@
 package io.perigee.broker.delivery.queue;
 
+import io.perigee.broker.delivery.stream.StreamFilter;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
 import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
 
-/** The pulls that are in a {@link Pass} in the same way, at most one for each queue. Owned by the delivery agent. */
-final class PassCursors
+/** The pulls in a {@link Pass}, at most one for each queue. Owned by the delivery agent. */
+final class PassCursors implements StreamFilter
 {
+    private final TopicTable topics;
     private final Long2ObjectHashMap<QueueCursor> byQueue = new Long2ObjectHashMap<>();
+    private final Int2IntCounterMap countByTopic = new Int2IntCounterMap(0);
     private final ArrayList<QueueCursor> cursors = new ArrayList<>();
+
+    PassCursors(final TopicTable topics)
+    {
+        this.topics = topics;
+    }
+
+    @Override
+    public boolean hasTopic(final int topicId)
+    {
+        return countByTopic.get(topicId) > 0;
+    }
+
+    @Override
+    public boolean hasAllQueues(final int topicId)
+    {
+        final Topic topic = topics.byId(topicId);
+        return null != topic && hasTopic(topicId) && countByTopic.get(topicId) >= topic.readQueueCount();
+    }
+
+    @Override
+    public boolean hasQueue(final int topicId, final int queueId)
+    {
+        return byQueue.containsKey(key(topicId, queueId));
+    }
 
     boolean isEmpty()
     {
@@ -26,15 +56,10 @@ final class PassCursors
         return cursors.get(index);
     }
 
-    /** Null if no pull of that queue is here. */
-    QueueCursor find(final int topicId, final int queueId)
-    {
-        return byQueue.get(key(topicId, queueId));
-    }
-
     void add(final QueueCursor cursor)
     {
         byQueue.put(key(cursor.queue.topicId(), cursor.queue.queueId()), cursor);
+        countByTopic.incrementAndGet(cursor.queue.topicId());
         cursor.passCursors = this;
         cursor.passIndex = cursors.size();
         cursors.add(cursor);
@@ -44,6 +69,7 @@ final class PassCursors
     void remove(final QueueCursor cursor)
     {
         byQueue.remove(key(cursor.queue.topicId(), cursor.queue.queueId()));
+        countByTopic.decrementAndGet(cursor.queue.topicId());
         cursors.get(cursors.size() - 1).passIndex = cursor.passIndex;
         ArrayListUtil.fastUnorderedRemove(cursors, cursor.passIndex);
         cursor.passCursors = null;

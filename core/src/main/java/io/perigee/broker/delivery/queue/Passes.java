@@ -2,12 +2,29 @@ package io.perigee.broker.delivery.queue;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DeliverySession;
+import io.perigee.broker.delivery.pull.HotTail;
+import io.perigee.broker.delivery.pull.Prefetch;
+import io.perigee.broker.delivery.pull.Prefetcher;
+import io.perigee.broker.delivery.pull.PullAccess;
 import io.perigee.broker.delivery.pull.PullScheduler;
 import io.perigee.broker.delivery.pull.PullSession;
+import io.perigee.broker.delivery.pull.RecordPublisher;
+import io.perigee.broker.delivery.pull.Stretch;
+import io.perigee.broker.delivery.stream.BlockWriter;
+import io.perigee.broker.delivery.stream.SharedStream;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassFrames.Source;
+import io.perigee.protocol.PassFrames.Window;
+import io.perigee.protocol.PassRequestDecoder;
 import org.agrona.collections.ArrayListUtil;
+import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -17,53 +34,83 @@ import java.util.function.LongUnaryOperator;
 /**
  * Decides which pulls are served by the {@link Pass} of their session. Part of delivery.
  * <ol>
- * <li>A client states what it can read: the frames of a pass, and perhaps the tail window.</li>
- * <li>Periodic reviews find the sessions with a large {@link LogShare}, and offer them the window.</li>
- * <li>A pull without a filter that is near the end of the log is handed over: to the client if that has mapped the
- * window, and otherwise to the {@link PassReader}. An offer holds that up only until the next review.</li>
- * <li>When the share is no longer large, the window is withdrawn, and the pulls continue by themselves.</li>
+ * <li>A client asks for a pass. It names each change of its source, and gives credit for its stream.
+ * <li>A pull without a filter is handed over near the end of the log if its session has a large {@link LogShare}, or
+ *     its topic is in the {@link SharedStream}; and further back if the session wants much of the backlog. A client
+ *     that has asked for the window needs no share, and gets filtered pulls too.
+ * <li>The client gets offers of the window and the shared stream, and changes its source by position.
+ * <li>After each record that may end a pull, all pulls are checked before any source shows a later message.
+ * <li>The client returns a pull in each unusual case, and all of them when the broker ends the stream.
  * </ol>
- * A client that insists on the window needs no share, and gets filtered pulls too.
  */
 public final class Passes
 {
     private static final long REVIEW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A pull that keeps leaving its pass joins it only so often, because each time may repeat a part of the pass. */
-    private static final long REJOIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** A silent pull leaves the frames of a pass, so that it ends as a long poll does. */
-    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A pull joins only so often. The time doubles while it leaves sooner, as each visit wastes bytes in flight. */
+    private static final long MIN_REJOIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_REJOIN_NS = 16 * MIN_REJOIN_NS;
+    /** A pull that is further ahead of the stream stays by itself, so that it does not wait for a replay. */
+    private static final int MAX_LEAD_LENGTH = 8 * 1024 * 1024;
+    private static final long NO_POSITION = -1;
+    private static final Source[] SOURCES = Source.values();
+    private static final Window[] WINDOWS = Window.values();
+
+    final TopicTable topics;
+    final BlockWriter writer;
+    final RecordPublisher publisher;
+    final Prefetcher prefetcher;
 
     private final WindowPublisher window;
-    private final PassReader reader;
+    private final SharedStream shared;
     private final PassMarks marks;
     private final PullScheduler scheduler;
     private final LatencyTracer tracer;
     private final Position dispatch;
+    private final AtomicCounter quotaHits;
+    private final AtomicCounter sharedReaders;
     private final LongSupplier logMessages;
+    private final LongSupplier logChanges;
     private final LongUnaryOperator largeShare;
+    private final int segmentLength;
+    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private final ArrayList<Pass> passes = new ArrayList<>();
-    /** Those with pulls. An empty one leaves in the next cycle. */
+    /** Those with pulls or topics. An empty one leaves in the next cycle. */
     private final ArrayList<Pass> listed = new ArrayList<>();
+    /** The pulls were checked for the log up to here. No source shows more. */
     private long endPosition;
+    private long checkedChange;
     private long reviewedMessages;
     private long reviewNs;
 
-    /** @param logMessages counts the messages that were dispatched. */
+    /**
+     * @param logMessages counts the messages that were dispatched.
+     * @param logChanges  the end of the newest dispatched record that may end pulls.
+     */
     public Passes(
         final BrokerContext ctx,
-        final WindowPublisher window,
-        final PassReader reader,
+        final CommitLog log,
+        final TopicTable topics,
         final PullScheduler scheduler,
-        final LongSupplier logMessages)
+        final Prefetcher prefetcher,
+        final LongSupplier logMessages,
+        final LongSupplier logChanges)
     {
-        this.window = window;
-        this.reader = reader;
+        this.topics = topics;
         this.scheduler = scheduler;
+        this.publisher = scheduler.publisher();
+        this.prefetcher = prefetcher;
         this.logMessages = logMessages;
+        this.logChanges = logChanges;
+        this.writer = new BlockWriter(ctx, log, new HotTail(ctx, log), logChanges);
+        this.window = new WindowPublisher(ctx, log);
+        this.shared = new SharedStream(ctx, topics, writer, log.logId());
         this.tracer = ctx.tracer();
         this.marks = new PassMarks(tracer);
         this.dispatch = ctx.positions().dispatch();
+        this.quotaHits = ctx.counters().quotaHits();
+        this.sharedReaders = ctx.counters().sharedStreamReaders();
         this.largeShare = ctx.get(BrokerContext.LARGE_SHARE);
+        this.segmentLength = log.identity().segmentLength();
     }
 
     public void onStart(final long nowNs)
@@ -71,40 +118,46 @@ public final class Passes
         reviewNs = nowNs;
     }
 
-    /** Show the new records to the readers of the window, and wake the passes that wait for them. */
+    /** Check the pulls for the new records, show those in the window and the shared stream, and wake the streams. */
     public int doWork(final long nowNs)
     {
         final long lastPosition = endPosition;
         endPosition = dispatch.get();
         final boolean hasGrown = endPosition != lastPosition;
+        final boolean hasChanged = hasGrown && checkedChange != logChanges.getAsLong();
+        checkedChange = hasChanged ? logChanges.getAsLong() : checkedChange;
         if (hasGrown && !listed.isEmpty())
         {
-            sendSamples(lastPosition);
+            sendSamples(lastPosition, nowNs);
         }
 
-        final int workCount = window.publish(endPosition);
+        final int workCount = window.publish(endPosition) + shared.doWork(endPosition);
         for (int i = listed.size() - 1; i >= 0; i--)
         {
             final Pass pass = listed.get(i);
-            if (pass.isEmpty())
+            if (hasChanged)
             {
+                check(pass);
+            }
+            if (pass.isOfProcess() ? Pass.State.OFF == pass.state() : pass.cursors.isEmpty())
+            {
+                pass.transition(Pass.State.OFF);
                 pass.isListed = false;
                 ArrayListUtil.fastUnorderedRemove(listed, i);
             }
             else
             {
-                marks.sendEnds(pass, hasGrown, nowNs);
-                wakeIfBehind(pass);
+                marks.sendEnds(pass, hasGrown, checkedChange, nowNs);
+                wake(pass);
             }
         }
-
         return workCount;
     }
 
     /** Called many times in a review interval, between two cycles. */
     public void onTick(final long nowNs)
     {
-        reader.release();
+        writer.release();
         if (nowNs - reviewNs >= REVIEW_INTERVAL_NS)
         {
             reviewNs = nowNs;
@@ -118,40 +171,53 @@ public final class Passes
         }
     }
 
-    /** Send the offer or the withdrawal of the window, if there was no room for it. */
-    public void sendDueReply(final DeliverySession session)
+    /** Send the offers of the window and the shared stream that are due, as far as there is room. */
+    public void sendOffers(final DeliverySession session)
     {
-        if (null != session.pass)
+        final Pass pass = Pass.of(session);
+        if (null == pass)
         {
-            window.sendReply(Pass.of(session));
+            return;
+        }
+        final boolean hasPulls = !pass.cursors.isEmpty();
+        if (!pass.isWindowOffered && (Window.ASKED == pass.window || Window.WELCOME == pass.window && hasPulls))
+        {
+            pass.isWindowOffered = window.trySendOffer(session);
+        }
+        final boolean isShared = shared.admits(session) && (pass.isSharedOffered || hasSharedTopic(pass));
+        if (isShared != pass.isSharedOffered && shared.trySendOffer(session, isShared))
+        {
+            pass.isSharedOffered = isShared;
         }
     }
 
-    /** A client reads the frames of a pass. It has not mapped the window, or not any longer. */
-    public void onPassRequest(final DeliverySession session, final boolean mapsWindow, final long nowNs)
+    /** Returns the status with which the session must end, or OK. */
+    public ErrorCode onRequest(final DeliverySession session, final PassRequestDecoder request, final long nowNs)
     {
-        final Pass pass = open(session, nowNs);
-        pass.insistsOnWindow = false;
-        // Only a client in shared memory has the right to read all topics.
-        pass.window = mapsWindow && session.link().isSharedMemory() && session.isLocal() ?
-            Pass.Window.WELCOME : Pass.Window.NONE;
-        if (Pass.Window.WELCOME == pass.window && pass.share.isLarge())
+        if (request.source() < 0 || request.source() >= SOURCES.length ||
+            request.window() < 0 || request.window() >= WINDOWS.length)
         {
-            // The client has left the window, and has had its time to answer.
-            window.offer(pass, true);
-            pass.isOfferDeferred = true;
+            return ErrorCode.REQUEST_INVALID;
         }
-    }
-
-    /** A client asks for the window, or names the epoch of the one that it has mapped. */
-    public void onWindowRequest(final DeliverySession session, final long mappedEpoch, final long nowNs)
-    {
-        final Pass pass = open(session, nowNs);
-        window.onRequest(pass, mappedEpoch);
-        if (window.isReadable(pass))
+        final ErrorCode status = null == session.pass ? open(new Pass(session, this, request, nowNs)) : ErrorCode.OK;
+        final Pass pass = Pass.of(session);
+        final Source source = SOURCES[request.source()];
+        if (source != pass.source && Source.OWN_STREAM == source)
         {
-            reader.dismissAll(pass, "the client has mapped the window");
+            // The stream lacks the pulls that were handed over for the other source.
+            pass.end();
         }
+        else if (source != pass.source && Pass.State.STREAMING == pass.state())
+        {
+            pass.transition(Pass.State.OFF);
+        }
+        changeSource(pass, source);
+        // Only a client in shared memory gets the window unasked.
+        final Window wish = WINDOWS[request.window()];
+        pass.window = Window.ASKED == wish || session.link().isSharedMemory() && session.isLocal() ? wish : Window.NONE;
+        scheduler.credit(pass.pull, request.creditLimitBytes());
+        sendOffers(session);
+        return status;
     }
 
     /** The pulls of the session were dropped. */
@@ -160,10 +226,21 @@ public final class Passes
         final Pass pass = Pass.of(session);
         if (null != pass)
         {
+            pass.transition(Pass.State.OFF);
             pass.pull.transition(PullSession.State.ENDED, "its session is over");
             ArrayListUtil.fastUnorderedRemove(passes, pass);
             session.pass = null;
+            changeSource(pass, Source.OWN_STREAM);
+            if (pass.isSharedOffered)
+            {
+                shared.onOfferEnded();
+            }
         }
+    }
+
+    long endPosition()
+    {
+        return endPosition;
     }
 
     /** Count the growth of a queue that a session reads by a pull of its own. */
@@ -186,105 +263,213 @@ public final class Passes
     {
         final PullSession pull = cursor.pull;
         final Pass pass = Pass.of(pull.session());
-        final PassCursors cursors = null == pass ? null : destination(pass, cursor, nowNs);
-        if (null == cursors || 0 == pull.sentBytes || 0 != pull.partOffset ||
-            null != cursors.find(cursor.queue.topicId(), cursor.queue.queueId()))
+        if (null == pass || 0 == pull.sentBytes || 0 != pull.partOffset || !mayJoin(pass, cursor, nowNs))
+        {
+            return false;
+        }
+        final boolean isShared = isShared(pass, cursor);
+        final boolean isDueIfLive = isShared || pass.share.isLarge() || hasAskedForWindow(pass);
+        final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
+        final boolean isDue = NO_POSITION != position &&
+            (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
+        if (!isDue || !hasPlace(pass, position, isShared) || !marks.trySendStart(cursor, position, isShared))
         {
             return false;
         }
 
-        final boolean isInFrames = pass.inFrames == cursors;
-        final long position = window.nextRecordPosition(cursor, nowNs);
-        // A pull that is behind the frames of the pass catches up by itself, so that the other pulls do not wait.
-        if (WindowPublisher.NO_POSITION == position ||
-            isInFrames && !cursors.isEmpty() && position < pass.sentOffset() ||
-            !window.trySendStart(cursor, isInFrames ? PassFrames.NO_POSITION : position))
+        if (pass.cursors.isEmpty())
         {
-            return false;
+            pass.transition(Pass.State.OFF);
         }
-
-        join(pass, cursors, cursor, position);
+        if (pass.cursors.isEmpty() && Source.OWN_STREAM == pass.source)
+        {
+            pass.start(position);
+            // The pulls of a session have one user, and so one rate.
+            pass.pull.access = pull.access;
+        }
+        pass.cursors.add(cursor);
         cursor.joinedNs = nowNs;
+        pull.transition(PullSession.State.DIRECT, "the pass of the session has the next messages");
+        pull.lag.onReport(pull, cursor.nextOffset, nowNs);
+        pass.unmarkedCount = Integer.MAX_VALUE;
+        list(pass);
+        sendOffers(pass.session);
         return true;
     }
 
-    /** Called a few times in a second for a pull in the frames of a pass. */
-    void checkSilence(final QueueCursor cursor, final long nowNs)
+    /** The client has returned a pull. */
+    void onReturned(final QueueCursor cursor, final long nowNs)
     {
-        if (isSilent(cursor, nowNs))
+        cursor.leavePass();
+        final boolean wasBrief = nowNs - cursor.joinedNs < Math.max(MIN_REJOIN_NS, cursor.rejoinNs);
+        cursor.rejoinNs = wasBrief ? Math.clamp(2 * cursor.rejoinNs, MIN_REJOIN_NS, MAX_REJOIN_NS) : 0;
+    }
+
+    private void changeSource(final Pass pass, final Source source)
+    {
+        sharedReaders.getAndAddRelease(
+            (Source.SHARED_STREAM == source ? 1 : 0) - (Source.SHARED_STREAM == pass.source ? 1 : 0));
+        pass.source = source;
+    }
+
+    private ErrorCode open(final Pass pass)
+    {
+        pass.session.pass = pass;
+        passes.add(pass);
+        if (!pass.isOfProcess())
         {
-            reader.dismiss(cursor, "the pass has had no message for it");
+            return ErrorCode.OK;
+        }
+        final ErrorCode status = pass.topicIds.size() > PassFrames.MAX_TOPICS ? ErrorCode.REQUEST_INVALID : rights(pass);
+        if (ErrorCode.OK == status)
+        {
+            final String topic = topics.nameOf(pass.topicIds.getInt(0));
+            pass.pull.access = null == pass.session.user ? null :
+                new PullAccess(pass.session, topic, null, false, quotaHits);
+            pass.start(writer.endPosition());
+            list(pass);
+        }
+        return status;
+    }
+
+    private ErrorCode rights(final Pass pass)
+    {
+        ErrorCode status = ErrorCode.OK;
+        for (int i = 0; i < pass.topicIds.size() && ErrorCode.OK == status; i++)
+        {
+            status = pass.session.admitWatch(pass.topicIds.getInt(i));
+        }
+        return status;
+    }
+
+    /** End the pulls that may not read on. The stream of a process stops, and so its readers return their pulls. */
+    private void check(final Pass pass)
+    {
+        for (int i = pass.cursors.size() - 1; i >= 0; i--)
+        {
+            final QueueCursor cursor = pass.cursors.get(i);
+            if (ErrorCode.OK != cursor.readStatus())
+            {
+                scheduler.end(cursor.pull, cursor.readStatus());
+            }
+        }
+        if (Pass.State.STREAMING == pass.state() && ErrorCode.OK != rights(pass))
+        {
+            pass.end();
         }
     }
 
-    private static boolean isSilent(final QueueCursor cursor, final long nowNs)
+    private boolean mayJoin(final Pass pass, final QueueCursor cursor, final long nowNs)
     {
-        return nowNs - cursor.pull.lastActivityNs >= SILENCE_NS;
+        final boolean isRested = QueueCursor.NEVER == cursor.joinedNs || nowNs - cursor.joinedNs >= cursor.rejoinNs;
+        return (cursor.wantsAll && isRested || hasAskedForWindow(pass)) && !pass.isOfProcess() &&
+            !pass.cursors.hasQueue(cursor.queue.topicId(), cursor.queue.queueId());
     }
 
-    /** Null if the pull stays by itself. */
-    private PassCursors destination(final Pass pass, final QueueCursor cursor, final long nowNs)
+    /** Whether the source of the pass can have the messages of a further pull from a position on. */
+    private boolean hasPlace(final Pass pass, final long position, final boolean isShared)
     {
-        final boolean isDue = pass.share.isLarge() && cursor.wantsAll &&
-            (QueueCursor.NEVER == cursor.joinedNs || nowNs - cursor.joinedNs >= REJOIN_NS);
-        if (!pass.takesFrames())
+        if (Source.SHARED_STREAM == pass.source && !isShared)
         {
-            return (isDue || pass.insistsOnWindow) && window.isReadable(pass) ? pass.inWindow : null;
+            return false;
         }
-
-        // A single pull is one pass already.
-        return isDue && pass.session.pulls.size() > 1 && !isSilent(cursor, nowNs) ? pass.inFrames : null;
+        if (pass.cursors.isEmpty())
+        {
+            return true;
+        }
+        if (Source.OWN_STREAM != pass.source)
+        {
+            return Pass.State.OFF == pass.state() && isLive(position);
+        }
+        // A pull that is behind the stream catches up by itself, so that the other pulls do not wait.
+        final long lead = position - pass.stream.position();
+        return Pass.State.STREAMING == pass.state() && lead >= 0 && lead <= MAX_LEAD_LENGTH;
     }
 
-    private void join(final Pass pass, final PassCursors cursors, final QueueCursor cursor, final long position)
+    /** The estimate takes all pulls of the session to be like this one. The stream ends if that is far from true. */
+    private boolean wantsMuchOfBacklog(final Pass pass, final QueueCursor cursor, final long position)
     {
-        if (pass.inFrames == cursors && cursors.isEmpty())
+        final long backlog = dispatch.get() - position;
+        final double wanted =
+            (double)(cursor.entries().maxOffset() - cursor.nextOffset) * entry.length() * pass.session.pulls.size();
+        return cursor.wantsAll && backlog >= Stretch.fullLength(segmentLength) && wanted >= backlog / 2.0 &&
+            !publisher.suggestsSlave(pass.session, position);
+    }
+
+    /** Whether a position lies in the newer half of the tail window. */
+    private boolean isLive(final long position)
+    {
+        return position >= window.newerHalfPosition();
+    }
+
+    /** A certificate has only its own rights, also on the broker's host. */
+    private static boolean hasAskedForWindow(final Pass pass)
+    {
+        return Window.ASKED == pass.window && pass.isWindowOffered && pass.session.isLocal();
+    }
+
+    private boolean isShared(final Pass pass, final QueueCursor cursor)
+    {
+        return cursor.wantsAll && shared.hasTopic(cursor.queue.topicId()) && shared.admits(pass.session);
+    }
+
+    private boolean hasSharedTopic(final Pass pass)
+    {
+        for (int i = 0; i < pass.cursors.size(); i++)
         {
-            pass.recordPosition = position;
-            pass.distance = 0;
-            pass.pull.nextSample = cursor.pull.nextSample;
-            // The pulls of a session have one user, and so one rate.
-            pass.pull.access = cursor.pull.access;
+            if (isShared(pass, pass.cursors.get(i)))
+            {
+                return true;
+            }
         }
-        cursors.add(cursor);
-        cursor.pull.transition(pass.inFrames == cursors ? PullSession.State.IN_PASS : PullSession.State.DIRECT,
-            "the pass of the session has the next messages");
-        pass.unmarkedCount = Integer.MAX_VALUE;
+        return false;
+    }
+
+    /** Of the record with the next message of a pull, or of a record before it, if that is known without the disk. */
+    private long nextRecordPosition(final QueueCursor cursor, final long nowNs)
+    {
+        // Read first: the messages before this position are in their queues.
+        final long nextPosition = writer.endPosition();
+        final ConsumeQueue queue = cursor.entries();
+        if (cursor.nextOffset >= queue.maxOffset())
+        {
+            return nextPosition;
+        }
+        final boolean isInMemory = queue.isEntryInMemory(cursor.nextOffset) ||
+            nowNs - cursor.pull.lastActivityNs < Prefetch.RESIDENT_NS &&
+            (!cursor.isCatchingUp || cursor.nextOffset < cursor.pull.prefetch.end());
+        return isInMemory && ConsumeQueue.FOUND == queue.read(cursor.nextOffset, entry) && !entry.isLost() ?
+            entry.recordPosition() : NO_POSITION;
+    }
+
+    private void list(final Pass pass)
+    {
         if (!pass.isListed)
         {
             pass.isListed = true;
             listed.add(pass);
         }
-        wakeIfBehind(pass);
+        wake(pass);
     }
 
-    private Pass open(final DeliverySession session, final long nowNs)
+    private void wake(final Pass pass)
     {
-        if (null == session.pass)
+        final PullSession.State state = pass.pull.state();
+        if (PullSession.State.LONG_POLL == state && pass.hasWork(endPosition) ||
+            PullSession.State.NO_CREDIT == state && Pass.State.ENDING == pass.state())
         {
-            session.pass = new Pass(session, reader, nowNs);
-            passes.add(Pass.of(session));
-        }
-        return Pass.of(session);
-    }
-
-    private void wakeIfBehind(final Pass pass)
-    {
-        if (!pass.inFrames.isEmpty() && PullSession.State.LONG_POLL == pass.pull.state() &&
-            pass.recordPosition < dispatch.get())
-        {
-            scheduler.wake(pass.pull, "the log has grown");
+            scheduler.wake(pass.pull, "the stream has more to send");
         }
     }
 
-    private void sendSamples(final long startPosition)
+    private void sendSamples(final long startPosition, final long nowNs)
     {
         long sample = tracer.find(0, LatencyTracer.ANY_TOPIC, 0, startPosition, endPosition);
         while (LatencyTracer.NONE != sample)
         {
             for (int i = 0; i < listed.size(); i++)
             {
-                marks.sendSample(listed.get(i), sample);
+                marks.sendSample(listed.get(i), sample, nowNs);
             }
             sample = tracer.find(sample + 1, LatencyTracer.ANY_TOPIC, 0, startPosition, endPosition);
         }
@@ -292,29 +477,16 @@ public final class Passes
 
     private void review(final Pass pass, final long logMessageCount)
     {
-        pass.isOfferDeferred = Pass.Window.OFFERED == pass.window;
-        count(pass, pass.inWindow);
-        count(pass, pass.inFrames);
-        if (!pass.share.review(largeShare.applyAsLong(logMessageCount)))
+        for (int i = 0; i < pass.cursors.size(); i++)
         {
-            return;
+            pass.share.count(pass.cursors.get(i));
         }
-
-        if (!pass.share.isLarge())
+        pass.share.review(largeShare.applyAsLong(logMessageCount));
+        final boolean isLate = Pass.State.STREAMING == pass.state() && !pass.pull.hasCaughtUp;
+        if (!pass.cursors.isEmpty() && !isLate && pass.share.isSmall() && !hasAskedForWindow(pass) &&
+            !hasSharedTopic(pass))
         {
-            reader.dismissAll(pass, "the session takes a small share of the log");
-        }
-        if (Pass.Window.NONE != pass.window && !pass.insistsOnWindow)
-        {
-            window.offer(pass, pass.share.isLarge());
-        }
-    }
-
-    private static void count(final Pass pass, final PassCursors cursors)
-    {
-        for (int i = 0; i < cursors.size(); i++)
-        {
-            pass.share.count(cursors.get(i));
+            pass.end();
         }
     }
 }

@@ -49,10 +49,9 @@ public final class QueueCursor
     /** Its place in the {@link Pass} of its session; null while it sends by itself. */
     PassCursors passCursors;
     int passIndex;
-    /** When it has last joined that pass, or {@link #NEVER}. */
+    /** When it has last joined that pass, or {@link #NEVER}; and the time from then until it may join again. */
     long joinedNs = NEVER;
-    /** The last turn of the {@link PassReader} in which the client had the right to read. */
-    long permittedTurn;
+    long rejoinNs;
     /** The end of the queue as the {@link LogShare} has last counted it, and as a PassMark has last named it. */
     long countedOffset;
     long markedOffset;

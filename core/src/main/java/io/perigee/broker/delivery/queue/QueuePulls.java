@@ -162,7 +162,7 @@ public final class QueuePulls
             return;
         }
 
-        cursor.leavePass();
+        passes.onReturned(cursor, nowNs);
         cursor.nextOffset = nextOffset;
         cursor.position = PullSource.UNKNOWN;
         cursor.isCatchingUp = true;

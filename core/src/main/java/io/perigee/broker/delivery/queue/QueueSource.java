@@ -30,6 +30,11 @@ public final class QueueSource extends CursorSource
     {
         skipUnwanted();
         pulls.passes.count(cursor);
+        if (!cursor.changes.isChanging() && pulls.passes.tryHandOver(cursor, nowNs))
+        {
+            pulls.router.detach(cursor.selection);
+            return false;
+        }
         if (cursor.isCatchingUp)
         {
             final boolean isSent = pulls.catchUp.send(cursor, nowNs);
@@ -37,12 +42,6 @@ public final class QueueSource extends CursorSource
             {
                 return isSent;
             }
-        }
-
-        if (!cursor.changes.isChanging() && pulls.passes.tryHandOver(cursor, nowNs))
-        {
-            pulls.router.detach(cursor.selection);
-            return false;
         }
         return pulls.tail.send(cursor, nowNs);
     }

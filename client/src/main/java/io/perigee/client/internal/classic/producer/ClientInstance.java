@@ -3,6 +3,7 @@ package io.perigee.client.internal.classic.producer;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.shared.Namespace;
+import io.perigee.client.internal.shared.SharedTable;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.internal.shared.thread.PollingTurn;
 import io.perigee.client.internal.shared.thread.SharedRunner;
@@ -55,7 +56,7 @@ public final class ClientInstance
     public static ClientInstance join(
         final DefaultMQProducer settings,
         final Supplier<Object> shared,
-        final ClientRuntime.Opener<PerigeeClient, MQClientException> connector) throws MQClientException
+        final SharedTable.Opener<PerigeeClient, MQClientException> connector) throws MQClientException
     {
         return ClientRuntime.current().share(shared, () ->
         {

@@ -3,6 +3,7 @@ package io.perigee.client.internal.lowlatency.session;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.protocol.ClusterName;
+import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
 import io.perigee.transport.session.BrokerSession;
 import io.perigee.transport.session.NameServerQuery;
@@ -24,7 +25,16 @@ public final class Sessions
     public static BrokerSession newSession(
         final ClientContext context, final Lane lane, final SessionFrameHandler handler)
     {
-        return new BrokerSession(new SessionOptions(context.transport(), context.nanoClock(),
+        return newSession(context, context.transport(), lane, handler);
+    }
+
+    public static BrokerSession newSession(
+        final ClientContext context,
+        final ClientTransport transport,
+        final Lane lane,
+        final SessionFrameHandler handler)
+    {
+        return new BrokerSession(new SessionOptions(transport, context.nanoClock(),
             context.random()::nextLong, context.clientId(), context.maxInFlight(), context.sessionTimeoutNs(),
             context.connectTimeoutNs(), context.keepAliveIntervalNs(), false),
             lane, handler);

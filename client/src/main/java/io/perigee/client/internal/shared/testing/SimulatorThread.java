@@ -2,6 +2,7 @@ package io.perigee.client.internal.shared.testing;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
+import io.perigee.client.internal.shared.SharedTable.Opener;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.internal.shared.thread.SharedRunner;
 import io.perigee.client.internal.shared.thread.TaskThreads;

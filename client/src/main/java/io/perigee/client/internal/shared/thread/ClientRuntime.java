@@ -1,5 +1,6 @@
 package io.perigee.client.internal.shared.thread;
 
+import io.perigee.client.internal.shared.SharedTable.Opener;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.platform.idle.Waiter;
@@ -22,17 +23,6 @@ public interface ClientRuntime
 {
     /** The address of every simulated cluster. No name service resolves it. */
     String SIMULATED_NAME_SERVER = "simulation.invalid:9876";
-
-    /**
-     * Creates an object that clients share.
-     *
-     * @param <T> the object.
-     * @param <E> the failure.
-     */
-    interface Opener<T, E extends Exception>
-    {
-        T open() throws E;
-    }
 
     /** The runtime of the calling thread. */
     static ClientRuntime current()

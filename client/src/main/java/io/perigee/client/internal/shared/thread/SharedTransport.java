@@ -2,6 +2,8 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.LinkSharing;
 import io.perigee.client.internal.shared.BorrowedTransport;
+import io.perigee.client.internal.shared.SharedTable;
+import io.perigee.client.internal.shared.StreamSharing;
 import io.perigee.platform.idle.Doorbell;
 import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
@@ -9,6 +11,7 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientProcess;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
+import io.perigee.transport.SharedStreamSource;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,11 +45,14 @@ public final class SharedTransport
     private static final int TRUNK_TERM_LENGTH = 512 * 1024;
 
     private final MuxClientTransport transport;
+    private final List<Object> settings;
+    private final SharedTable<AutoCloseable> streams = new SharedTable<>();
     /** The one client whose publishers have links of their own: usually all producers of a process are that client. */
     private final AtomicReference<Lease> bulkLease = new AtomicReference<>();
 
-    private SharedTransport(final AeronClientContext context)
+    private SharedTransport(final AeronClientContext context, final List<Object> settings)
     {
+        this.settings = settings;
         context.set(AeronClientContext.REQUEST_TERM_LENGTH, TRUNK_TERM_LENGTH).driver()
             .set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES)
             .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH);
@@ -107,7 +114,7 @@ public final class SharedTransport
             context.get(AeronClientContext.UDP_THREADING),
             context.driver().get(MediaDriverContext.DIRECTORY),
             context.driver().get(MediaDriverContext.IS_EXTERNAL));
-        return SystemRuntime.INSTANCE.transports.acquire(settings, () -> new SharedTransport(context));
+        return SystemRuntime.INSTANCE.transports.acquire(settings, () -> new SharedTransport(context, settings));
     }
 
     /**
@@ -143,9 +150,10 @@ public final class SharedTransport
     }
 
     /** The transport as one client has it. Closing it ends the links of that client. */
-    public final class Lease implements ClientTransport
+    public final class Lease implements ClientTransport, StreamSharing
     {
         private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
+        private final AtomicInteger streamReaders = new AtomicInteger();
         private volatile ClientLink[] links = {};
         private boolean isClosed;
 
@@ -160,6 +168,32 @@ public final class SharedTransport
         {
             bulkLease.compareAndSet(null, this);
             return this == bulkLease.get() ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+        }
+
+        @Override
+        public SharedStreamSource join(final BrokerAddress address, final String channel)
+        {
+            return transport.join(address, channel);
+        }
+
+        @Override
+        public SharedTable<AutoCloseable> streams()
+        {
+            return streams;
+        }
+
+        @Override
+        public ClientTransport lendTransport()
+        {
+            final Lease lease = SystemRuntime.INSTANCE.transports.acquire(settings, () -> SharedTransport.this)
+                .new Lease();
+            return new BorrowedTransport(lease, lease::close);
+        }
+
+        @Override
+        public void onReading(final boolean isReading)
+        {
+            streamReaders.addAndGet(isReading ? 1 : -1);
         }
 
         @Override
@@ -216,7 +250,7 @@ public final class SharedTransport
                     return true;
                 }
             }
-            return false;
+            return !hasDoorbell && streamReaders.get() > 0;
         }
 
         private void wake()

@@ -2,6 +2,8 @@ package io.perigee.client.internal.shared.thread;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
+import io.perigee.client.internal.shared.SharedTable;
+import io.perigee.client.internal.shared.SharedTable.Opener;
 import io.perigee.platform.host.CpuBudget;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;

@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pulls that the broker has handed over for direct read: reports their progress, and returns them to the broker. A
- * pull stays open meanwhile, so the broker still ends it when its lease or topic is gone.
+ * The pulls that the broker has handed over to the pass: reports their progress, and returns them to the broker. A pull
+ * stays open meanwhile, so the broker still ends it when its lease or topic is gone.
  */
 public final class DirectPulls
 {
-    /** A pull without a message for a whole interval is returned: its next message comes in a frame. */
-    private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long READS_ON = -1;
 
     private final SubscriberProxy requests;
@@ -25,6 +24,7 @@ public final class DirectPulls
     /** Pulls that have ended leave it at the next report. */
     private final ArrayList<QueueSubscription> queues = new ArrayList<>(0);
     private boolean isReturnDue;
+    private boolean isOverdue;
     private long nextReportNs;
 
     DirectPulls(final SubscriberProxy requests, final int creditBytes)
@@ -39,12 +39,19 @@ public final class DirectPulls
         queues.ensureCapacity(queueCount);
     }
 
-    boolean isEmpty()
+    /** Of one queue. */
+    int creditBytes()
     {
-        return queues.isEmpty();
+        return creditBytes;
     }
 
-    /** Whether any queue is read from the window. */
+    /** Includes the pulls that have ended since the last report. */
+    int size()
+    {
+        return queues.size();
+    }
+
+    /** Whether any queue is read in the pass. */
     boolean isReading()
     {
         for (int i = 0; i < queues.size(); i++)
@@ -54,8 +61,13 @@ public final class DirectPulls
                 return true;
             }
         }
-
         return false;
+    }
+
+    /** Whether the last report has found a message unread that the broker had named before the report before it. */
+    boolean isOverdue()
+    {
+        return isOverdue;
     }
 
     void add(final QueueSubscription queue, final long nowNs)
@@ -64,6 +76,7 @@ public final class DirectPulls
         nextReportNs = queues.isEmpty() ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
         direct.transition(DirectPull.State.READING);
         direct.reportedOffset = QueuePosition.UNKNOWN;
+        direct.reportedEnd = QueuePosition.UNKNOWN;
         if (!direct.isListed)
         {
             direct.isListed = true;
@@ -113,30 +126,35 @@ public final class DirectPulls
         }
     }
 
-    /** Send the reports that are due, as far as there is room. */
-    void poll(final long nowNs)
+    /**
+     * Send the reports that are due, as far as there is room.
+     *
+     * @param silenceNs after which a pull at the end of its queue is returned, so that it waits as a long poll does.
+     */
+    void poll(final long nowNs, final long silenceNs)
     {
         final boolean isPeriodic = nowNs - nextReportNs >= 0;
         if (queues.isEmpty() || !isPeriodic && !isReturnDue)
         {
             return;
         }
-
         nextReportNs = isPeriodic ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
         isReturnDue = false;
+        isOverdue = false;
+
         for (int i = queues.size() - 1; i >= 0; i--)
         {
             final QueueSubscription queue = queues.get(i);
             final DirectPull direct = queue.pull().direct();
             if (isPeriodic && direct.isReading())
             {
-                checkProgress(queue);
+                checkProgress(queue, nowNs, silenceNs);
             }
             if (DirectPull.State.RETURNING == direct.state())
             {
                 sendReturn(queue);
             }
-            if (!direct.isInWindow())
+            if (!direct.isInPass())
             {
                 direct.isListed = false;
                 ArrayListUtil.fastUnorderedRemove(queues, i);
@@ -147,7 +165,7 @@ public final class DirectPulls
     /** Report the messages that were handed out since the last report, if there are any and there is room. */
     void report(final QueueSubscription queue)
     {
-        if (0 != queue.pull().direct().messageCount && queue.pull().direct().isInWindow())
+        if (0 != queue.pull().direct().messageCount && queue.pull().direct().isInPass())
         {
             send(queue, READS_ON);
         }
@@ -165,17 +183,22 @@ public final class DirectPulls
         queues.clear();
     }
 
-    private void checkProgress(final QueueSubscription queue)
+    private void checkProgress(final QueueSubscription queue, final long nowNs, final long silenceNs)
     {
         final DirectPull direct = queue.pull().direct();
-        if (direct.reportedOffset == queue.position().nextOffset())
+        final long nextOffset = queue.position().nextOffset();
+        final boolean isBehind = nextOffset < queue.maxOffset();
+        direct.progressNs = direct.reportedOffset == nextOffset ? direct.progressNs : nowNs;
+        isOverdue |= nextOffset < direct.reportedEnd;
+        direct.reportedOffset = nextOffset;
+        direct.reportedEnd = queue.maxOffset();
+        if (!isBehind && nowNs - direct.progressNs >= silenceNs)
         {
             direct.transition(DirectPull.State.RETURNING);
         }
-        else
+        else if (isBehind || 0 != direct.messageCount || queue.pull().keptBytes() > 0)
         {
-            direct.reportedOffset = queue.position().nextOffset();
-            report(queue);
+            send(queue, READS_ON);
         }
     }
 
@@ -199,7 +222,6 @@ public final class DirectPulls
         {
             queue.pull().direct().messageCount = 0;
         }
-
         return isSent;
     }
 }

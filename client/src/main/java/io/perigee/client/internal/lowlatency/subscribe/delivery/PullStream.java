@@ -17,7 +17,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordParts;
@@ -170,9 +169,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
 
             case RecordPartDecoder.TEMPLATE_ID:
                 partDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                final int begin = partDecoder.limit() + RecordPartDecoder.sliceHeaderLength();
-                return PassFrames.PULL_ID == partDecoder.pullId() ?
-                    onPassPart(partDecoder, begin) : onRecordPart(buffer, begin);
+                return onRecordPart(buffer, partDecoder.limit() + RecordPartDecoder.sliceHeaderLength());
 
             case PullEndDecoder.TEMPLATE_ID:
                 onEnd(endDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
@@ -207,25 +204,9 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         return refuseFrame(templateId);
     }
 
-    /** A frame with the messages of many pulls. */
-    FrameAction onPassRecords(final DirectBuffer buffer, final int begin, final int length)
-    {
-        return refuseFrame(RecordsDecoder.TEMPLATE_ID);
-    }
-
-    /** A part of a block with the messages of many pulls. */
-    FrameAction onPassPart(final RecordPartDecoder part, final int begin)
-    {
-        return refuseFrame(RecordPartDecoder.TEMPLATE_ID);
-    }
-
     private FrameAction onRecords(final DirectBuffer buffer, final int begin)
     {
         final long pullId = recordsDecoder.pullId();
-        if (PassFrames.PULL_ID == pullId)
-        {
-            return onPassRecords(buffer, begin, recordsDecoder.recordsLength());
-        }
         final C queue = find(pullId);
         if (null == queue)
         {

@@ -263,7 +263,7 @@ public final class Pulls
         {
             final Pull pull = queue.pull();
             if (0 != pull.id() && (isBehind || pull.keptBytes() > 0) && !queue.readsLastValues() &&
-                !pull.direct().isInWindow())
+                !pull.direct().isInPass())
             {
                 requests(queue).reportProgress(pull.id(), queue.position().nextOffset() - pull.keptMessages());
             }

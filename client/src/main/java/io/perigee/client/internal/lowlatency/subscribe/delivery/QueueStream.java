@@ -17,7 +17,6 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
-import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
@@ -78,7 +77,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new QueueStream(this));
-        this.direct = new DirectReader(context, this, subscription, topics, membership);
+        this.direct = new DirectReader(context, this, subscription, topics);
         Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
             .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
         Stream.of(topics.topics()).filter((topic) -> topic.readsLastValues() && null != subscription.heldKeys())
@@ -105,7 +104,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         super.connect(broker, nowNs);
         if (null != direct)
         {
-            direct.begin(context.transport().mayShareClock(broker.address()), nowNs);
+            direct.begin(broker, context.transport().mayShareClock(broker.address()), nowNs);
         }
         slave.begin(broker, nowNs);
     }
@@ -214,27 +213,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return refuseFrame(templateId);
         }
-        if (!isDropping)
-        {
-            direct.onFrame(templateId, buffer, offset);
-        }
-        return FrameAction.CONTINUE;
-    }
-
-    @Override
-    FrameAction onPassRecords(final DirectBuffer buffer, final int begin, final int length)
-    {
-        if (null == direct)
-        {
-            return super.onPassRecords(buffer, begin, length);
-        }
-        return isDropping ? FrameAction.CONTINUE : direct.onRecords(buffer, begin, length);
-    }
-
-    @Override
-    FrameAction onPassPart(final RecordPartDecoder part, final int begin)
-    {
-        return null == direct ? super.onPassPart(part, begin) : direct.onPart(part, begin);
+        return isDropping ? FrameAction.CONTINUE : direct.onFrame(templateId, buffer, offset);
     }
 
     private FrameAction onWatchMark(final WatchMarkDecoder mark)

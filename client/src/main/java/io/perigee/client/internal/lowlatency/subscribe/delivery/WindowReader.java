@@ -118,6 +118,12 @@ final class WindowReader
         }
     }
 
+    /** Whether a reader that starts at a position has time before the broker overwrites its records. */
+    boolean isNearEnd(final long start)
+    {
+        return visiblePosition() - start <= length / 2;
+    }
+
     /** Holds the current record. Other readers see the same bytes, except after {@link #whole}. */
     UnsafeBuffer buffer()
     {

@@ -12,9 +12,7 @@ public final class DirectPull
     {
         /** The broker sends the messages in frames of the pull, or there is no pull. */
         OFF,
-        /** It sends them in the frames of the pass, or of the pull. */
-        IN_FRAMES,
-        /** Messages are read from the window. */
+        /** Messages are read in the pass. */
         READING,
         /** The broker is to send the next message, and has not been told yet. */
         RETURNING
@@ -22,14 +20,18 @@ public final class DirectPull
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.READING, State.RETURNING)
-        .fromAny(State.OFF, State.IN_FRAMES, State.READING);
+        .fromAny(State.OFF, State.READING);
 
     private State state = State.OFF;
 
     /** Messages that were handed out since the last report. */
     public long messageCount;
-    /** Next queue offset at the last periodic report. */
+    /** The next queue offset and the end of the queue at the last periodic report, and when that offset last moved. */
     public long reportedOffset;
+    public long reportedEnd;
+    public long progressNs;
+    /** Whether the broker's shared stream has the topic. */
+    public boolean isShared;
     /** Whether the queue is in the list of {@code DirectPulls}. */
     public boolean isListed;
 
@@ -48,8 +50,8 @@ public final class DirectPull
         return State.READING == state;
     }
 
-    /** Whether the broker sends nothing, because it assumes that the subscriber reads the window. */
-    public boolean isInWindow()
+    /** Whether the broker sends nothing, because it assumes that the subscriber reads it in the pass. */
+    public boolean isInPass()
     {
         return State.READING == state || State.RETURNING == state;
     }

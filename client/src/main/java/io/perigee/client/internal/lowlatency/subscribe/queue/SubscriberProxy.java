@@ -11,13 +11,13 @@ import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.PullWatchEncoder;
-import io.perigee.protocol.WindowRequestEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
@@ -40,7 +40,6 @@ public final class SubscriberProxy extends RequestProxy
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final PassRequestEncoder passRequestEncoder = new PassRequestEncoder();
-    private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
     private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
 
     /** For the delivery lane, whose frames have no names. */
@@ -217,16 +216,21 @@ public final class SubscriberProxy extends RequestProxy
         return write(pullStopEncoder.encodedLength());
     }
 
-    public long windowRequest(final long epoch)
+    /** @param topicIds empty unless the session is the stream of a process. */
+    public long passRequest(
+        final PassFrames.Source source,
+        final PassFrames.Window window,
+        final long creditLimitBytes,
+        final int[] topicIds)
     {
-        windowRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).epoch(epoch);
-        return write(windowRequestEncoder.encodedLength());
-    }
-
-    public long passRequest(final boolean mapsWindow)
-    {
-        return write(passRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .mapsWindow(mapsWindow ? 1 : 0).encodedLength());
+        final PassRequestEncoder.TopicsEncoder rows = passRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .source(source.ordinal()).window(window.ordinal()).creditLimitBytes(creditLimitBytes)
+            .topicsCount(topicIds.length);
+        for (final int topicId : topicIds)
+        {
+            rows.next().topicId(topicId);
+        }
+        return write(passRequestEncoder.encodedLength());
     }
 
     /** While the subscriber reads on, the offset is only for the lag, so it leaves out the messages that are kept. */

@@ -205,7 +205,7 @@ public final class TopicSubscription extends TopicSelection
         return (isHidden() || isMissing() && 0 == topicId) && !isOptional();
     }
 
-    boolean isOptional()
+    public boolean isOptional()
     {
         return filter.isOptional();
     }

@@ -1,4 +1,4 @@
-package io.perigee.client.internal.shared.thread;
+package io.perigee.client.internal.shared;
 
 import java.util.HashMap;
 import java.util.List;
@@ -9,14 +9,24 @@ import java.util.Map;
  *
  * @param <T> compared by identity.
  */
-final class SharedTable<T>
+public final class SharedTable<T>
 {
+    /**
+     * Creates an object that clients share.
+     *
+     * @param <T> the object.
+     * @param <E> the failure.
+     */
+    public interface Opener<T, E extends Exception>
+    {
+        T open() throws E;
+    }
+
     private final Map<Object, T> byKey = new HashMap<>();
     private final Map<T, Integer> userCounts = new HashMap<>();
     private volatile List<T> values = List.of();
 
-    synchronized <E extends Exception> T acquire(final Object key, final ClientRuntime.Opener<? extends T, E> opener)
-        throws E
+    public synchronized <E extends Exception> T acquire(final Object key, final Opener<? extends T, E> opener) throws E
     {
         final T value = byKey.containsKey(key) ? byKey.get(key) : opener.open();
         byKey.put(key, value);
@@ -26,7 +36,7 @@ final class SharedTable<T>
     }
 
     /** Returns true if no user is left. */
-    synchronized boolean release(final T value)
+    public synchronized boolean release(final T value)
     {
         if (null != userCounts.computeIfPresent(value, (key, count) -> count > 1 ? count - 1 : null))
         {
@@ -37,7 +47,7 @@ final class SharedTable<T>
         return true;
     }
 
-    List<T> values()
+    public List<T> values()
     {
         return values;
     }
