@@ -19,7 +19,7 @@ import java.util.List;
  * both. If that thread polls rarely, the conductor takes all steps but the last, because the server's timeouts would
  * not allow a poll for each.
  */
-final class AeronClientLink extends AeronLink implements ClientLink
+final class AeronClientLink extends AeronLink implements ClientLink, BufferUser
 {
     private static final long OVERDUE_NS = 100_000_000L;
     /** Connect timeouts that a link may take once the broker has answered it. */
@@ -202,27 +202,27 @@ final class AeronClientLink extends AeronLink implements ClientLink
         return frameCount;
     }
 
-    /** Whether its owner is in a frame handler or fills a claim. Any thread. */
-    boolean isInBuffer()
+    @Override
+    public boolean isInBuffer()
     {
         return isInPoll || hasClaim() && !super.isClosed();
     }
 
-    /** Whether its owner is in a frame handler although the stream has ended. Any thread. */
-    boolean isInClosedImage()
+    @Override
+    public boolean isInClosedImage()
     {
         return isInPoll && image().isClosed();
     }
 
-    /** Whether it is open, and was last polled by a thread that may poll it again at any moment. Any thread. */
-    boolean isOwnedByOtherThread()
+    @Override
+    public boolean isOwnedByOtherThread()
     {
         final Thread thread = owner;
         return !super.isClosed() && null != thread && Thread.currentThread() != thread && thread.isAlive();
     }
 
-    /** Whether it will never touch a buffer again. Any thread. */
-    boolean isFinished()
+    @Override
+    public boolean isFinished()
     {
         return super.isClosed() && !isInPoll;
     }

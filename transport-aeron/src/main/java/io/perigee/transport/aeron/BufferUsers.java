@@ -4,29 +4,29 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The client links of one connection. Their handlers and claims run application code on Aeron's buffers, for any length
+ * The buffer users of one connection. Their handlers and claims run application code on Aeron's buffers, for any length
  * of time, and an access to an unmapped buffer ends the JVM. Thread-safe.
  */
 final class BufferUsers
 {
-    private final Queue<AeronClientLink> links = new ConcurrentLinkedQueue<>();
+    private final Queue<BufferUser> users = new ConcurrentLinkedQueue<>();
     /** The conductor's thread only. */
-    private AeronClientLink suspect;
+    private BufferUser suspect;
 
-    void add(final AeronClientLink link)
+    void add(final BufferUser user)
     {
-        links.removeIf(AeronClientLink::isFinished);
-        links.add(link);
+        users.removeIf((other) -> user == other || other.isFinished());
+        users.add(user);
     }
 
     boolean isAnyInBuffer()
     {
-        return links.stream().anyMatch(AeronClientLink::isInBuffer);
+        return users.stream().anyMatch(BufferUser::isInBuffer);
     }
 
     boolean isAnyOwnedByOtherThread()
     {
-        return links.stream().anyMatch(AeronClientLink::isOwnedByOtherThread);
+        return users.stream().anyMatch(BufferUser::isOwnedByOtherThread);
     }
 
     /** Whether a handler was in a stream that has ended, in this call and in the previous one. */
@@ -38,9 +38,9 @@ final class BufferUsers
         }
 
         suspect = null;
-        for (final AeronClientLink link : links)
+        for (final BufferUser user : users)
         {
-            suspect = link.isInClosedImage() ? link : suspect;
+            suspect = user.isInClosedImage() ? user : suspect;
         }
         return false;
     }
