@@ -53,6 +53,13 @@ final class AddressMap
             null == control ? requests.getPort() + address.controlPort() - address.requestPort() : control.getPort());
     }
 
+    /** Where to reach a further port of a broker: by an entry of its own, or else at the host of the requests. */
+    InetSocketAddress apply(final BrokerAddress address, final int port)
+    {
+        return targets.getOrDefault(
+            unresolved(address.host(), port), InetSocketAddress.createUnresolved(apply(address).host(), port));
+    }
+
     /** What the map has to do with the result of {@link #apply}, for the end of a message; empty without entries. */
     String origin(final BrokerAddress address)
     {

@@ -13,6 +13,7 @@ import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.PortProbe;
+import io.perigee.transport.SharedStreamSource;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.AeronFailures;
 import io.perigee.transport.aeron.driver.AeronVersions;
@@ -21,9 +22,11 @@ import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
+import io.perigee.transport.aeron.driver.SharedStreamFlow;
 import io.perigee.transport.tls.TlsConnector;
 import org.agrona.CloseHelper;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,6 +65,7 @@ public final class AeronClientTransport implements ClientTransport
     /** Lost connections that have not closed themselves. Links may still use their buffers. */
     private final ArrayList<AeronConnection> replaced = new ArrayList<>();
     private final ArrayList<AeronClientLink> links = new ArrayList<>();
+    private final ArrayList<AeronSharedStreamSource> sources = new ArrayList<>();
     private final Map<String, String> wayByBroker = new ConcurrentHashMap<>();
     /** Of all drivers that were joined: clients of the process may still have the route of an earlier one. */
     private final Set<String> usedDirectories = new HashSet<>();
@@ -160,6 +164,32 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     @Override
+    public SharedStreamSource join(final BrokerAddress address, final String channel)
+    {
+        return join(address, SharedStreamChannel.parse(channel));
+    }
+
+    /** @param channel null if the broker's text was not valid. */
+    synchronized AeronSharedStreamSource join(final BrokerAddress address, final SharedStreamChannel channel)
+    {
+        final InetSocketAddress broker = null == channel ? null : addressMap.apply(address, channel.port());
+        final AeronSharedStreamSource source = new AeronSharedStreamSource(
+            context,
+            null == channel || channel.isMulticast() ? channel :
+                new SharedStreamChannel(null, broker.getPort(), channel.ttl(), channel.streamId()),
+            broker,
+            this::carrier);
+        sources.removeIf(AeronSharedStreamSource::isFinished);
+        sources.add(source);
+        doorbell.watchSources(sources);
+        if (isClosed)
+        {
+            source.close();
+        }
+        return source;
+    }
+
+    @Override
     public Identity identity()
     {
         return null == context.security() ? null : context.security().credentials().current().identity();
@@ -205,9 +235,23 @@ public final class AeronClientTransport implements ClientTransport
             connectionByDirectory.values().forEach(AeronConnection::prepareClose);
             CloseHelper.close(tls);
             links.forEach(AeronClientLink::close);
+            sources.forEach(AeronSharedStreamSource::close);
             doorbell.close();
             Uninterruptible.run(this::closeDrivers);
         }
+    }
+
+    private synchronized AeronSharedStreamSource.Carrier carrier()
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("the transport is closed");
+        }
+
+        final AeronConnection connection = ownConnection();
+        return null == ownDriver ? new AeronSharedStreamSource.Carrier(connection, null, false) :
+            new AeronSharedStreamSource.Carrier(
+                connection, ownDriver.newPacer(context.nanoClock()), ownDriver.isReceivingUnasked());
     }
 
     private AeronClientLink failedLink(final RuntimeException failure)
@@ -401,7 +445,8 @@ public final class AeronClientTransport implements ClientTransport
             context.driver(),
             Integer.MAX_VALUE,
             this::onDriverError,
-            (channel, dispatcher, status, driver) ->
+            (channel, dispatcher, status, driver) -> SharedStreamFlow.isShared(channel) ?
+                new SharedStreamEndpoint(channel, dispatcher, status, driver, doorbell()) :
                 new ResponseEndpoint(channel, dispatcher, status, driver, doorbell()),
             new DriverThreads()));
         final DriverSockets sockets = ownDriver.sockets();

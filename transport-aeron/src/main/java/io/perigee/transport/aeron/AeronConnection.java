@@ -349,6 +349,11 @@ final class AeronConnection implements AutoCloseable
         }
     }
 
+    void register(final AeronSharedStreamSource source)
+    {
+        users.add(source);
+    }
+
     void register(final AeronClientLink link)
     {
         users.add(link);

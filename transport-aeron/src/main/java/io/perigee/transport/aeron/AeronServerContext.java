@@ -14,6 +14,7 @@ import org.agrona.concurrent.status.CountersReader;
 
 import java.net.InetAddress;
 
+import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.powerOfTwo;
 import static io.perigee.settings.Setting.size;
@@ -41,6 +42,13 @@ public final class AeronServerContext extends Settings<AeronServerContext>
         "perigee.transport.udp.mtu.length", "0", "0", "65504",
         "Longest datagram, a multiple of 32; 0 for what fits the interface and the path, up to 8 KiB. " +
         "Less than 1216 counts as 1216.");
+    public static final Setting<String> SHARED_STREAM = text(
+        "perigee.broker.shared.stream", "", SharedStreamChannel::isSetting, SharedStreamChannel.FORM,
+        "Where the shared stream is sent: a multicast group as 239.192.0.1:40123, or mdc:40123 for a copy to each " +
+        "client from that port; off if it is not set.");
+    public static final Setting<Integer> SHARED_STREAM_TTL = count(
+        "perigee.broker.shared.stream.ttl", 1, 0, 255,
+        "TTL of the shared stream's multicast: 1 for the broker's subnet, and one more for each router.");
 
     /** UDP port of requests. IPC needs it, too: it distinguishes servers that share a driver. */
     public static final Setting<Integer> REQUEST_PORT = internal(10_911);
@@ -122,8 +130,41 @@ public final class AeronServerContext extends Settings<AeronServerContext>
                 DriverDirectories.totalBytes(driver.get(MediaDriverContext.DIRECTORY))));
         }
         driver.conclude();
+        checkSharedStream();
 
         return this;
+    }
+
+    /** Null unless the broker has a shared stream. */
+    SharedStreamChannel sharedStream()
+    {
+        return SharedStreamChannel.of(
+            get(SHARED_STREAM), get(SHARED_STREAM_TTL), get(ADVERTISED_HOST), get(REQUEST_PORT));
+    }
+
+    /** The address from which the shared stream is sent. A group needs one interface, so a wildcard does not do. */
+    InetAddress sharedStreamAddress()
+    {
+        final InetAddress bound = HostNames.SYSTEM.await(get(BIND_HOST));
+        return sharedStream().isMulticast() && Hosts.isWildcard(bound) ?
+            HostNames.SYSTEM.await(get(ADVERTISED_HOST)) : bound;
+    }
+
+    private void checkSharedStream()
+    {
+        final SharedStreamChannel channel = sharedStream();
+        if (null == channel)
+        {
+            return;
+        }
+
+        require(!driver.get(MediaDriverContext.IS_EXTERNAL), SHARED_STREAM, "empty with an external media driver");
+        require(get(REQUEST_PORT) != channel.port() && get(CONTROL_PORT) != channel.port(), SHARED_STREAM,
+            "on another port than the broker's own, " + get(REQUEST_PORT) + " and " + get(CONTROL_PORT));
+        final String obstacle =
+            channel.isMulticast() ? SharedStreamChannel.multicastObstacle(sharedStreamAddress()) : null;
+        require(null == obstacle, SHARED_STREAM + " is " + channel.name() + ", but " + obstacle +
+            ": bind the broker to an interface with multicast, or use mdc:" + channel.port());
     }
 
     /** The lengths of the responses to a client, whose requests show what its own interface takes. */

@@ -9,12 +9,14 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.perigee.platform.idle.Doorbell;
 import io.perigee.platform.idle.Lull;
 import io.perigee.platform.thread.Uninterruptible;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.SharedStreamSink;
 import io.perigee.transport.Sockets;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.doorbell.FifoDoorbell;
@@ -75,6 +77,8 @@ public final class AeronServerTransport implements ServerTransport
     private final CounterFactory counters;
     private final ArrayList<AeronLinkAcceptor> acceptors = new ArrayList<>();
     private final ArrayList<TlsAcceptor> tlsAcceptors = new ArrayList<>();
+    /** Null unless it is configured. */
+    private SharedStreamSink sharedStream;
 
     private AeronServerTransport(final AeronServerContext context)
     {
@@ -141,6 +145,7 @@ public final class AeronServerTransport implements ServerTransport
         try
         {
             transport.holdControlPort();
+            transport.openSharedStream();
             return transport;
         }
         catch (final RuntimeException ex)
@@ -194,6 +199,12 @@ public final class AeronServerTransport implements ServerTransport
     public Map<String, Thread> threads()
     {
         return driverThreads.byName();
+    }
+
+    @Override
+    public SharedStreamSink sharedStream()
+    {
+        return sharedStream;
     }
 
     @Override
@@ -332,6 +343,37 @@ public final class AeronServerTransport implements ServerTransport
                 context.driverLostHandler().run();
             }
         };
+    }
+
+    private void openSharedStream()
+    {
+        final SharedStreamChannel channel = context.sharedStream();
+        try
+        {
+            sharedStream = null == channel ? null : new AeronSharedStreamSink(
+                connection.aeron().addExclusivePublication(
+                    channel.publication(context.sharedStreamAddress()), channel.streamId()),
+                channel);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw sharedStreamFailure(channel, ex);
+        }
+    }
+
+    /** Aeron's own message names its channel, which an operator has never seen. */
+    private static TransportException sharedStreamFailure(
+        final SharedStreamChannel channel, final RuntimeException failure)
+    {
+        final ErrorCode code = AeronFailures.codeOf(failure);
+        final String cause = switch (code)
+        {
+            case ADDRESS_IN_USE -> "UDP port " + channel.port() + " is in use";
+            case SHARED_MEMORY_TOO_SMALL -> "it needs " + (SharedStreamChannel.LENGTH_BYTES >> 20) + " MiB of memory";
+            default -> AeronFailures.firstLine(failure);
+        };
+        return new TransportException(
+            code, "cannot open " + AeronServerContext.SHARED_STREAM + "=" + channel.name() + ": " + cause, failure);
     }
 
     /** A response publication without a reader keeps the port bound while there are no clients. */

@@ -26,6 +26,7 @@ final class ClientDoorbell implements AutoCloseable
     private final Map<AeronConnection, Wire> wires = new HashMap<>();
     private final NanoClock clock;
     private volatile AeronClientLink[] links = {};
+    private volatile AeronSharedStreamSource[] sources = {};
     /** Of the sleeper. */
     private long windowStartNs;
     private int framesBeforeWindow;
@@ -57,6 +58,13 @@ final class ClientDoorbell implements AutoCloseable
         doorbell.ring();
     }
 
+    /** The shared streams have changed. */
+    void watchSources(final List<AeronSharedStreamSource> newSources)
+    {
+        sources = newSources.toArray(AeronSharedStreamSource[]::new);
+        doorbell.ring();
+    }
+
     @Override
     public void close()
     {
@@ -81,6 +89,11 @@ final class ClientDoorbell implements AutoCloseable
         {
             needsPolling |= link.needsPolling();
             frames += link.frameCount();
+        }
+        for (final AeronSharedStreamSource source : sources)
+        {
+            needsPolling |= source.needsPolling();
+            frames += source.frameCount();
         }
 
         final boolean isFlowing = frames - framesBeforeWindow >= FLOWING_FRAMES;

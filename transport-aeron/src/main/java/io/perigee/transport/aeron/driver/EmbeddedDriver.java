@@ -283,6 +283,7 @@ public final class EmbeddedDriver implements AutoCloseable
             final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
             return endpoint instanceof CheckedReceiveEndpoint checked ? checked.use(paths, options) : endpoint;
         });
+        SharedStreamFlow.addTo(driver, options);
         return paths;
     }
 
