@@ -64,9 +64,15 @@ final class Path
     /** Returns whether it was the last one. */
     boolean removeStream(final SendStream stream)
     {
-        turns.onServed(stream);
+        turns.stopWaiting(stream);
         streams.remove(stream);
         return streams.isEmpty();
+    }
+
+    /** A stream has nothing that could leave, so the others need not wait for the rest of its turn. */
+    void endTurn(final SendStream stream)
+    {
+        turns.stopWaiting(stream);
     }
 
     /** As {@link #trySend}, for new data, which the stream will offer again until it is accepted. */
@@ -74,6 +80,7 @@ final class Path
     {
         if (Urgency.SHORT != urgency && !turns.isTurnOf(stream))
         {
+            turns.onRefused(stream);
             onRefused(stream, nowNs);
             return false;
         }
@@ -83,7 +90,7 @@ final class Path
         if (isSent)
         {
             onSent(stream, length, nowNs);
-            turns.onServed(stream);
+            turns.onSent(stream, length, window.bundleLength() / streams.size());
         }
         else
         {

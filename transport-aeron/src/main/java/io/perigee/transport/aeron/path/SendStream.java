@@ -27,9 +27,10 @@ public final class SendStream
         void resend(int termId, int termOffset, int length);
     }
 
-    /** These two belong to {@link Turns}. */
+    /** These three belong to {@link Turns}. */
     boolean isOwedTurn;
     long servedRound;
+    int turnBytes;
 
     private final int sessionId;
     private final int streamId;
@@ -182,6 +183,10 @@ public final class SendStream
     {
         resend();
         flush();
+        if (isOwedTurn && !isHeld)
+        {
+            path.endTurn(this);
+        }
     }
 
     /** Whether the stream has data that waits for its path. */

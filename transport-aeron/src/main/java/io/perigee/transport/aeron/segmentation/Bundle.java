@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * Consecutive datagrams of a stream that Aeron counts as sent, and that have not left yet. Aeron offers one datagram in
- * each step of its sender.
+ * Consecutive datagrams of a stream that Aeron counts as sent, and that have not left yet. Aeron offers one datagram at
+ * a time.
  * <ol>
- * <li>A datagram waits only if it is full and the next frame is written already, so the next step offers more.</li>
+ * <li>A datagram waits only if it is full and the next frame is written already, so Aeron offers more.</li>
  * <li>The owner flushes the bundle when the stream cannot go on, and before a datagram that does not continue it.</li>
  * <li>The bytes stay in their term buffer, which Aeron cleans a whole term later.</li>
  * <li>Datagrams that the socket does not take stay in the bundle, in their order.</li>
@@ -21,10 +21,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  */
 public final class Bundle
 {
-    /** With all padding and headers, a call stays below the 64 KiB of an IP packet. */
-    static final int MAX_LENGTH = 63 * 1024;
+    /** With all padding and headers, a call stays below the 64 KiB of an IP packet. It holds 46 full datagrams. */
+    static final int MAX_LENGTH = 63 * 1024 + 256;
     /** The limit of older kernels. */
-    static final int MAX_COUNT = 64;
+    public static final int MAX_COUNT = 64;
     /** After a refusal the datagrams leave singly for this time, in which the route may change. */
     static final long RETRY_NS = SECONDS.toNanos(60);
 

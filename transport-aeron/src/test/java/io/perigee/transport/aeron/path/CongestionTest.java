@@ -157,11 +157,15 @@ class CongestionTest
         assertAtLeast(0.02, leastShares[1], "median of the least shares");
     }
 
-    @Test
-    void shouldGiveEachStreamOfAPathItsPart()
+    @ParameterizedTest(name = "{0} Mbit/s, {1} ms, loss {2}, {3} datagrams in a visit")
+    @CsvSource({"20, 80, 0, 1", "20, 80, 0, 64", "200, 0, 0, 64", "20, 0, 0.05, 64"})
+    void shouldGiveEachStreamOfAPathItsPart(
+        final int megabits, final int roundTripMs, final double lossShare, final int visitCount)
     {
-        final VirtualLink link = new VirtualLink(20, 80, 256, SEED);
+        final VirtualLink link = new VirtualLink(megabits, roundTripMs, 256, SEED);
         final VirtualSender sender = new VirtualSender(link, 8, FRAME_LENGTH);
+        link.lossShare = lossShare;
+        sender.visitCount = visitCount;
         link.run(2000);
 
         for (int i = 0; i < 8; i++)

@@ -5,6 +5,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.perigee.platform.address.HostNames;
+import io.perigee.transport.aeron.segmentation.Bundle;
 import io.perigee.transport.aeron.segmentation.SegmentSink;
 import io.perigee.transport.aeron.segmentation.Segmenter;
 
@@ -39,6 +40,8 @@ final class VirtualSender
     int deadCount;
     /** The time that the receiver reports for the backlog of its socket. */
     long backlogNs;
+    /** The datagrams that a stream may offer in one visit of the sender; 1 in Aeron's own steps. */
+    int visitCount = Bundle.MAX_COUNT;
     boolean joinsPieces = true;
     /** Whether the socket takes datagrams. */
     boolean hasRoom = true;
@@ -116,7 +119,10 @@ final class VirtualSender
             hasSent = false;
             for (final Stream stream : streams)
             {
-                hasSent |= stream.step();
+                for (int i = 0; i < visitCount && stream.step(); i++)
+                {
+                    hasSent = true;
+                }
             }
         }
     }
