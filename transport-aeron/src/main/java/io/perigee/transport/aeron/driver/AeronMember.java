@@ -1,13 +1,18 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.DefaultNameResolver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.media.ControlTransportPoller;
+import io.aeron.driver.media.DataTransportPoller;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.IntStream;
 
@@ -28,7 +33,15 @@ public enum AeronMember
     RECEIVER_COMMANDS("MediaDriver$Context", "receiverCommandQueue", List.of(OneToOneConcurrentArrayQueue.class)),
     TRACK_STREAM_POSITIONS("DriverConductor", "trackStreamPositions", List.of(int.class, long.class)),
     CONSUMER_POSITION("IpcPublication", "consumerPosition", List.of()),
-    IPC_PUBLICATIONS("DriverConductor", "ipcPublications", ArrayList.class);
+    IPC_PUBLICATIONS("DriverConductor", "ipcPublications", ArrayList.class),
+    SENDER_QUEUE("Sender", "commandQueue", Queue.class),
+    SENDER_SOCKETS("Sender", "controlTransportPoller", ControlTransportPoller.class),
+    NETWORK_PUBLICATIONS("Sender", "networkPublications", NetworkPublication[].class),
+    SEND("NetworkPublication", "send", List.of(long.class)),
+    SENDER_POSITION("NetworkPublication", "consumerPosition", List.of()),
+    TERM_BUFFERS("NetworkPublication", "termBuffers", UnsafeBuffer[].class),
+    RECEIVER_QUEUE("Receiver", "commandQueue", Queue.class),
+    RECEIVER_SOCKETS("Receiver", "dataTransportPoller", DataTransportPoller.class);
 
     private final String owner;
     private final String memberName;

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 import static io.perigee.transport.aeron.driver.QuietStreams.QUIET_LENGTH;
+import static io.perigee.transport.aeron.driver.ShortSteps.PAUSE_NS;
 
 /**
  * A short step for Aeron's conductor, whose whole step visits each publication in shared memory. The short one only
@@ -23,8 +23,6 @@ import static io.perigee.transport.aeron.driver.QuietStreams.QUIET_LENGTH;
 final class BusyPublications
 {
     static final int MANY_STREAMS = 64;
-    /** Between two whole steps, for each publication. A visit takes up to 0.3 us, as it misses the caches. */
-    static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(10);
 
     private final Agent conductor;
     private final ArrayList<Object> busy = new ArrayList<>();

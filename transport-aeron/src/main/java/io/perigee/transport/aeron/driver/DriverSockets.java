@@ -20,8 +20,10 @@ import java.util.stream.Stream;
  */
 public final class DriverSockets implements Sockets
 {
-    /** Steps of an agent in one call; each moves about one datagram for each socket or stream. */
+    /** Steps of an agent in one call; each reads each socket once, or sends up to a bundle of each stream. */
     static final int MAX_STEPS = 64;
+    /** A call also ends with the step that has sent so many bytes in all. */
+    static final int MAX_SENT_LENGTH = 512 * 1024;
 
     /** Not final: C2 would inline both agents, with the JDK's sockets, into each caller, which takes it seconds. */
     private static MethodHandle doWork = findDoWork();
@@ -236,7 +238,7 @@ public final class DriverSockets implements Sockets
             {
                 flush();
             }
-            return drain(sender, MAX_STEPS);
+            return drain(sender, MAX_STEPS, MAX_SENT_LENGTH);
         }
         finally
         {
@@ -262,7 +264,7 @@ public final class DriverSockets implements Sockets
                 selector.select();
             }
             // A datagram after an empty poll is probably alone, and would wait for a read that finds nothing.
-            final int steps = drain(receiver, wasEmpty ? 1 : MAX_STEPS);
+            final int steps = drain(receiver, wasEmpty ? 1 : MAX_STEPS, Integer.MAX_VALUE);
             wasEmpty = 0 == steps;
             return steps;
         }
@@ -356,14 +358,19 @@ public final class DriverSockets implements Sockets
     }
 
     /** With one datagram in a duty cycle, a backlog would never become a run. */
-    private int drain(final Agent agent, final int maxSteps)
+    private int drain(final Agent agent, final int maxSteps, final int maxLength)
     {
         int steps = 0;
         try
         {
-            while (steps < maxSteps && (int)doWork.invokeExact(agent) > 0)
+            for (int restLength = maxLength; steps < maxSteps && restLength > 0; steps++)
             {
-                steps++;
+                final int length = (int)doWork.invokeExact(agent);
+                if (length <= 0)
+                {
+                    break;
+                }
+                restLength -= length;
             }
         }
         catch (final Throwable failure)

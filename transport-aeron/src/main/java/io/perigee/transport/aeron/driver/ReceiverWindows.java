@@ -32,6 +32,7 @@ final class ReceiverWindows
     private final int socketLength;
     private volatile int shortestLength = Integer.MAX_VALUE;
     private volatile int count;
+    private volatile int reportCount;
     private boolean hasStatus;
 
     /** @param socketLength of the window that the streams of a socket share. */
@@ -67,11 +68,21 @@ final class ReceiverWindows
         return count;
     }
 
-    /** Whether the conductor has scheduled a status message since the last call. */
+    /** Changes whenever {@link #takeStatus()} returns true. Any thread. */
+    int reportCount()
+    {
+        return reportCount;
+    }
+
+    /** Whether the conductor has scheduled a status message since the last call, or has seen a gap. */
     boolean takeStatus()
     {
         final boolean hadStatus = hasStatus;
         hasStatus = false;
+        if (hadStatus)
+        {
+            reportCount++;
+        }
         return hadStatus;
     }
 
@@ -143,7 +154,7 @@ final class ReceiverWindows
             final boolean isForced = unreportedBytes > 0 && newLength - unreportedBytes < minLength ||
                 unreportedBytes > Math.max(MIN_REPORT_LENGTH, newLength / 32) && nowNs - reportedNs >= REPORT_NS &&
                 !isNear();
-            hasStatus |= isForced || newLength != length ||
+            hasStatus |= isForced || newLength != length || endPosition < highestPosition ||
                 consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
             length = newLength;
             return CongestionControl.packOutcome(length, isForced);

@@ -102,8 +102,8 @@ final class SharedDriver implements AutoCloseable
             driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
         sender.onStart();
         receiver.onStart();
-        sockets = new DriverSockets(
-            sender, receiver, Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
+        sockets = new DriverSockets(SenderSteps.of(sender, driver), ReceiverSteps.of(receiver, driver, windows),
+            Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
         final Agent control = null == resources ? conductor : new CompositeAgent(resources, conductor);
         final DriverLoop loop = new DriverLoop(control, sockets, rest, idling, datagramBytes,
             new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE)

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import static io.perigee.transport.aeron.driver.BusyPublications.MANY_STREAMS;
-import static io.perigee.transport.aeron.driver.BusyPublications.PAUSE_NS;
+import static io.perigee.transport.aeron.driver.ShortSteps.PAUSE_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
