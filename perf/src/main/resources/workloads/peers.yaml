@@ -147,16 +147,27 @@ against: {target: archive}
 ---
 # The usual lag would prolong the runs of the slower clients by half a minute.
 name: fan-out-udp
-description: UDP, 50 subscriptions, keys
+description: UDP, 50 subscriptions on 50 hosts, keys
 flush: async
 transport: udp
 network: ethernet
 subscriptionsPerTopic: 50
+subscriberHosts: 50
 keys: 10k
 against:
   - {target: kafka, warmup: auto/2m, window: 65536}
   - {target: rocketmq, warmup: auto/2m, window: 4096, maxLag: 8k, linger: 10ms}
   - {target: nats, warmup: auto/2m, maxLag: 4k}
+---
+name: fan-out-process-udp
+description: UDP, 50 subscriptions of one process, keys
+flush: async
+transport: udp
+network: ethernet
+subscriptionsPerTopic: 50
+subscriberHosts: 1
+keys: 10k
+against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
 name: fan-out-classic
 description: classic API, UDP, 50 subscriptions, keys

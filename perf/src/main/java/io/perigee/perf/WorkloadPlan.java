@@ -47,14 +47,16 @@ record WorkloadPlan(String title, Definition workload, List<LoadSettings> loads,
     {
         final LoadSettings load = loads.get(0);
         final int keys = load.get(LoadKey.KEYS);
+        final int hosts = load.get(LoadKey.SIMULATED_HOSTS);
         final Sizes sizes = Sizes.of(load);
         final List<String> lines = new ArrayList<>();
         lines.add(workload.name() + ": " + title + " is valid, and would run");
         lines.add(format("  target    %s, %s, over %s", workload.target(), servers(load), path(load)));
         lines.add(format("  topics    %,d with %s each", load.get(LoadKey.TOPICS),
             count(load.get(LoadKey.QUEUES), "queue")));
-        lines.add(format("  clients   %s; %s with %s in all", count(load.get(LoadKey.PRODUCERS), "producer"),
-            count(load.subscriptions(), "subscription"), count(load.consumers(), "consumer")));
+        lines.add(format("  clients   %s; %s with %s in all%s", count(load.get(LoadKey.PRODUCERS), "producer"),
+            count(load.subscriptions(), "subscription"), count(load.consumers(), "consumer"),
+            0 == hosts ? "" : ", on " + count(hosts, "simulated host")));
         lines.add(format("  messages  %s%,d bytes, %s%s", sizes.min() == sizes.max() ? "" : sizes.min() + " to ",
             sizes.max(), LoadKey.UNIQUE == keys ? "unique keys" : count(keys, "key"),
             0 == load.get(LoadKey.BACKLOG) ? "" : format(", a backlog of %,d", load.get(LoadKey.BACKLOG))));

@@ -145,15 +145,9 @@ public final class Rows
         }
         parts.addAll(counts("a backlog of", LoadKey.BACKLOG, subject, reference));
         parts.addAll(counts("a lag of", LoadKey.MAX_LAG, subject, reference));
-        if (null != reference && reference.settings().get(LoadKey.LINGER_NS) > 0)
+        if (null != reference)
         {
-            parts.add(reference.title() + " lingers for " +
-                ComparisonTable.exactTime(reference.settings().get(LoadKey.LINGER_NS) / 1e3));
-        }
-        parts.add(null == reference ? "" : LoadDescription.peerSettings(reference.settings()));
-        if (null != reference && KEYLESS.contains(reference.settings().get(LoadKey.PEER)) && workload.has("keys"))
-        {
-            parts.add(reference.title() + " has one stream without keys");
+            parts.addAll(traits(workload, reference));
         }
         // An automatic warm-up has only a limit, which the method can replace. The notes name both time and limit.
         Stream.of(subject, reference).filter((side) -> null != side && side.settings().get(LoadKey.WARMUP_NS) > 0)
@@ -161,6 +155,28 @@ public final class Rows
             .forEach((side) -> parts.add(side.title() + " warms up for " +
             ComparisonTable.exactTime(side.settings().get(LoadKey.WARMUP_NS) / 1e3)));
         return parts.stream().filter((part) -> !part.isEmpty()).collect(Collectors.joining(", "));
+    }
+
+    /** The settings and limits that only the reference has. */
+    private static List<String> traits(final Definition workload, final Side reference)
+    {
+        final LoadSettings settings = reference.settings();
+        final List<String> parts = new ArrayList<>();
+        if (settings.get(LoadKey.LINGER_NS) > 0)
+        {
+            parts.add(
+                reference.title() + " lingers for " + ComparisonTable.exactTime(settings.get(LoadKey.LINGER_NS) / 1e3));
+        }
+        parts.add(LoadDescription.peerSettings(settings));
+        if (KEYLESS.contains(settings.get(LoadKey.PEER)) && workload.has("keys"))
+        {
+            parts.add(reference.title() + " has one stream without keys");
+        }
+        if (settings.mergesHosts())
+        {
+            parts.add(reference.title() + " has its consumers on one host");
+        }
+        return parts;
     }
 
     /** The count of the subject unless it is 0, and that of the reference if it differs. */

@@ -121,7 +121,13 @@ final class ClassicTarget extends PerigeeTarget
     @Override
     public boolean needsCores()
     {
-        return settings.get(LoadKey.THREADS) > 1;
+        return super.needsCores() || settings.get(LoadKey.THREADS) > 1;
+    }
+
+    @Override
+    public int subscriberThreads()
+    {
+        return 1;
     }
 
     private void configure(final ClientConfig client)

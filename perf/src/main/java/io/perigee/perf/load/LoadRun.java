@@ -24,13 +24,13 @@ import org.HdrHistogram.Histogram;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static io.perigee.perf.scenario.LoadResult.round;
 
@@ -58,6 +58,8 @@ final class LoadRun
     private final HostPause hostPause = new HostPause();
     private final CoreSpeed coreSpeed = new CoreSpeed(System::nanoTime);
     private final List<PublisherLoop> publishers = new ArrayList<>();
+    /** The loops of the live subscriptions on this host. */
+    private final List<SubscriberLoop> subscribers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final LoadSettings settings;
     private final LoadTarget target;
@@ -68,8 +70,6 @@ final class LoadRun
     private final TurnLink link;
     private final boolean isScaled;
 
-    /** Null without subscriptions on this host. */
-    private SubscriberLoop subscriber;
     /** Null without late subscriptions. */
     private SubscriberLoop late;
     /** Null between measurements. */
@@ -129,9 +129,10 @@ final class LoadRun
         {
             results.get(0).conclude(search);
         }
-        if (settings.has(LoadKey.DIRECT) && null != subscriber)
+        if (settings.has(LoadKey.DIRECT) && !subscribers.isEmpty())
         {
-            results.get(0).json().put("directShare", round(subscriber.directShare(), 3));
+            results.get(0).json().put("directShare",
+                round(subscribers.stream().mapToDouble(SubscriberLoop::directShare).average().orElseThrow(), 3));
         }
         return results.get(0);
     }
@@ -160,12 +161,9 @@ final class LoadRun
         if (null != hosts)
         {
             hosts.start(publishers.stream().map(PublisherLoop::progress).toArray(Progress[]::new),
-                Stream.ofNullable(subscriber).map(SubscriberLoop::progress).toArray(Progress[]::new), this::record);
+                subscribers.stream().map(SubscriberLoop::progress).toArray(Progress[]::new), this::record);
         }
-        if (null != subscriber)
-        {
-            start(subscriber, SubscriberLoop.THREAD_NAME);
-        }
+        subscribers.forEach((subscriber) -> start(subscriber, SubscriberLoop.THREAD_NAME));
         awaitConnected(() -> 1 == control.ofSubscribers(Count.CONNECTED), "subscribers");
         publishers.forEach((publisher) -> start(publisher, PublisherLoop.THREAD_NAME));
         awaitConnected(() -> 1 == control.ofPublishers(Count.CONNECTED), "publishers");
@@ -176,10 +174,14 @@ final class LoadRun
         final int liveCount = settings.get(LoadKey.SUBSCRIBERS) - settings.get(LoadKey.LATE_SUBSCRIBERS);
         final int[] live = IntStream.range(0, liveCount).filter((i) -> null == hosts || hosts.hasSubscription(i))
             .toArray();
-        if (live.length > 0)
+        final int loopCount = Math.min(live.length, target.subscriberThreads());
+        for (int loop = 0; loop < loopCount; loop++)
         {
-            subscriber = new SubscriberLoop(live, settings, target, control,
+            final int[] share = Arrays.copyOfRange(
+                live, live.length * loop / loopCount, live.length * (loop + 1) / loopCount);
+            final SubscriberLoop subscriber = new SubscriberLoop(share, settings, target, control,
                 settings.get(LoadKey.ROLE).isEmpty() ? this::record : hosts::echo);
+            subscribers.add(subscriber);
             control.addSubscriber(subscriber.progress());
         }
         if (liveCount < settings.get(LoadKey.SUBSCRIBERS))
@@ -208,7 +210,7 @@ final class LoadRun
     /** Late subscriptions give the latency only if there are no others, and only that of the measured messages. */
     private void recordLate(final long intendedNs)
     {
-        if (null == subscriber && intendedNs - measureNs >= 0)
+        if (subscribers.isEmpty() && intendedNs - measureNs >= 0)
         {
             record(intendedNs);
         }

@@ -69,6 +69,12 @@ abstract class LoadTarget implements AutoCloseable
         return false;
     }
 
+    /** The number of threads that divide the live subscriptions. */
+    int subscriberThreads()
+    {
+        return 1;
+    }
+
     /** Parts of the names of other threads of this process that carry messages. */
     List<String> dataPathThreads()
     {

@@ -42,6 +42,9 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY
  * Perigee through its low-latency client, with new topics at one broker. The client has its default settings, unless
  * the run names an idle strategy or needs a wider window. Subscribers have no group. Subclasses have the classic API,
  * and the use cases beyond publishing and subscribing.
+ * <p>
+ * Each simulated host is a further client. The load then sleeps when it is idle, and its subscribers use all cores, as
+ * the clients of the peers do.
  */
 class PerigeeTarget extends LoadTarget
 {
@@ -52,6 +55,8 @@ class PerigeeTarget extends LoadTarget
 
     private final PerigeeServer server;
     private final PerigeeClient client;
+    /** The clients of the simulated hosts. Each starts its media driver with its first subscriber. */
+    private final List<PerigeeClient> hosts;
     private final String topic;
     private final String brokerDriverDirectory;
     private final BrokerFigures figures;
@@ -65,6 +70,8 @@ class PerigeeTarget extends LoadTarget
             "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
         server = settings.has(LoadKey.SINGLE_JVM) ? EmbeddedServer.launch(settings) : null;
         client = connect(settings);
+        hosts = IntStream.range(0, settings.get(LoadKey.SIMULATED_HOSTS))
+            .mapToObj((host) -> connect(settings, "-host-" + host)).toList();
         try (Admin admin = firstBroker(client))
         {
             for (int i = 0; i < traffic.topics(); i++)
@@ -89,6 +96,11 @@ class PerigeeTarget extends LoadTarget
 
     static PerigeeClient connect(final LoadSettings settings)
     {
+        return connect(settings, "");
+    }
+
+    private static PerigeeClient connect(final LoadSettings settings, final String idSuffix)
+    {
         final AeronClientContext aeronContext = new AeronClientContext();
         if (!settings.has(LoadKey.ANY_CARRIER))
         {
@@ -106,7 +118,7 @@ class PerigeeTarget extends LoadTarget
         }
         return PerigeeClient.connect(context
             .nameServers(settings.get(LoadKey.NAMESERVER))
-            .clientId("perf-" + ProcessHandle.current().pid())
+            .clientId("perf-" + ProcessHandle.current().pid() + idSuffix)
             .maxInFlight(Math.max(settings.get(LoadKey.WINDOW), context.get(ClientContext.MAX_IN_FLIGHT)))
             .aeronContext(aeronContext));
     }
@@ -171,11 +183,12 @@ class PerigeeTarget extends LoadTarget
         final int members = Math.min(
             settings.get(LoadKey.CONSUMERS), isWatching ? settings.get(LoadKey.WATCHED_KEYS) : traffic.queues());
         final TrafficAttributes attributes = new TrafficAttributes(traffic);
+        final PerigeeClient host = hosts.isEmpty() ? client : hosts.get(index % hosts.size());
         for (int i = 0; i < traffic.topics() * members; i++)
         {
             final int firstStream = i / members * MessageCheck.streamsPerTopic(settings) +
                 (isWatching ? i % members * traffic.queues() : 0);
-            subscriber.add(client.addSubscriber(subscription(i / members, i % members, members)), (message) ->
+            subscriber.add(host.addSubscriber(subscription(i / members, i % members, members)), (message) ->
             {
                 if (handler.onStored(firstStream + message.queueId(), message.queueOffset(), message.buffer(),
                     message.bodyOffset(), message.bodyLength()) && !attributes.hasLabels(message))
@@ -185,6 +198,18 @@ class PerigeeTarget extends LoadTarget
             });
         }
         return subscriber;
+    }
+
+    @Override
+    public boolean needsCores()
+    {
+        return !hosts.isEmpty();
+    }
+
+    @Override
+    public int subscriberThreads()
+    {
+        return hosts.isEmpty() ? 1 : Runtime.getRuntime().availableProcessors();
     }
 
     @Override
@@ -344,6 +369,7 @@ class PerigeeTarget extends LoadTarget
         {
             deleteAll(client, topic);
         }
+        CloseHelper.quietCloseAll(hosts);
         CloseHelper.quietCloseAll(client, server);
     }
 }

@@ -5,8 +5,10 @@ import io.perigee.perf.load.Progress.Count;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.platform.idle.WaitPlan;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 import java.util.Arrays;
 import java.util.Objects;
@@ -15,7 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * A thread that polls subscriptions in turn. A message counts as received when all of them have it.
+ * A thread that polls subscriptions in turn. A message counts as received when all of them have it. It cannot wait on
+ * the sockets of many clients at once, so the thread of simulated hosts naps when it is idle.
  */
 final class SubscriberLoop implements Runnable
 {
@@ -32,6 +35,7 @@ final class SubscriberLoop implements Runnable
     private final IdleStrategy idleStrategy;
     private final LoadSubscriber[] subscribers;
     private final MessageCheck[] checks;
+    private final int hostCount;
     private final boolean isPlaced;
 
     private long backlog;
@@ -55,7 +59,8 @@ final class SubscriberLoop implements Runnable
         this.indexes = indexes;
         this.target = target;
         this.control = control;
-        idleStrategy = IdleStrategies.of(settings);
+        hostCount = settings.get(LoadKey.SIMULATED_HOSTS);
+        idleStrategy = hostCount > 0 ? new SleepingIdleStrategy(WaitPlan.NAP_NS) : IdleStrategies.of(settings);
         // A classic consumer has threads of its own, which follow the placed publisher.
         isPlaced = settings.has(LoadKey.PLACED) && !settings.has(LoadKey.CLASSIC);
         subscribers = new LoadSubscriber[indexes.length];
@@ -68,15 +73,7 @@ final class SubscriberLoop implements Runnable
     {
         try
         {
-            for (int i = 0; i < subscribers.length && control.isRunning(); i++)
-            {
-                subscribers[i] = target.newSubscriber(indexes[i], checks[i]);
-                do
-                {
-                    idleStrategy.idle(pollFirst(i + 1));
-                }
-                while (!subscribers[i].isConnected() && control.isRunning());
-            }
+            connect();
             if (isPlaced)
             {
                 HotThread.place();
@@ -127,6 +124,23 @@ final class SubscriberLoop implements Runnable
     double directShare()
     {
         return directShare;
+    }
+
+    /** The subscriptions of one client connect one after the other. A host starts while the earlier ones connect. */
+    private void connect()
+    {
+        int openCount = 0;
+        int connectedCount = 0;
+        while (connectedCount < subscribers.length && control.isRunning())
+        {
+            if (openCount < subscribers.length && openCount - connectedCount < Math.max(1, hostCount))
+            {
+                subscribers[openCount] = target.newSubscriber(indexes[openCount], checks[openCount]);
+                openCount++;
+            }
+            idleStrategy.idle(pollFirst(openCount));
+            connectedCount += subscribers[connectedCount].isConnected() ? 1 : 0;
+        }
     }
 
     private int pollFirst(final int count)

@@ -20,7 +20,7 @@ public final class LoadDescription
     private static final List<LoadKey<Integer>> COUNTS = List.of(LoadKey.TOPICS, LoadKey.QUEUES, LoadKey.PRODUCERS,
         LoadKey.THREADS, LoadKey.CONSUMERS, LoadKey.KEYS, LoadKey.WATCHED_KEYS, LoadKey.TAGS, LoadKey.BURST_SIZE,
         LoadKey.PAYLOADS, LoadKey.RANDOM_PERCENT, LoadKey.LATE_SUBSCRIBERS, LoadKey.BACKLOG, LoadKey.MAX_LAG,
-        LoadKey.WARMUP_REPLAYS, LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS);
+        LoadKey.WARMUP_REPLAYS, LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS, LoadKey.SIMULATED_HOSTS);
 
     /** The keys that describe the messages and clients. The others describe the set-up and the length of a run. */
     public static final List<String> LOAD_KEYS = Stream.concat(

@@ -177,6 +177,8 @@ public final class LoadKey<T>
     public static final LoadKey<Integer> PUBLISHER_HOSTS = count("PUBLISHER_HOSTS", 1);
     /** Hosts that divide the subscriptions; 0 if these run beside the first publisher. */
     public static final LoadKey<Integer> SUBSCRIBER_HOSTS = count("SUBSCRIBER_HOSTS", 0);
+    /** The same within the load process, where a host is a client with its own media driver and sockets. */
+    public static final LoadKey<Integer> SIMULATED_HOSTS = count("SIMULATED_HOSTS", 0);
     /** The part of this host in a run with several hosts: publisher or subscriber; empty on the first host. */
     public static final LoadKey<String> ROLE = text("ROLE");
     /** The topic at which the hosts of a run meet. */

@@ -109,9 +109,17 @@ public final class LoadSettings
         return (long)subscriptions() * get(LoadKey.TOPICS) * get(LoadKey.CONSUMERS);
     }
 
+    /** Whether the run has load processes on other machines. */
     public boolean hasSeveralHosts()
     {
         return get(LoadKey.PUBLISHER_HOSTS) + get(LoadKey.SUBSCRIBER_HOSTS) > 1;
+    }
+
+    /** Whether there are several simulated hosts, but the client has only one set of sockets for their consumers. */
+    public boolean mergesHosts()
+    {
+        return get(LoadKey.SIMULATED_HOSTS) > 1 && (has(LoadKey.CLASSIC) || Peer.ARCHIVE == get(LoadKey.PEER) ||
+            isTcp() && Peer.KAFKA != get(LoadKey.PEER));
     }
 
     /** Whether the load uses Apache's client. */

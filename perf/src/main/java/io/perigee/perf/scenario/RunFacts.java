@@ -62,7 +62,8 @@ public record RunFacts(LoadResult run)
             return "";
         }
         return counted("producers", 1, "producer") + " and " +
-            (hasSubscribers() ? counted("subscribers", 1, "subscription") : "no subscription") + "; " +
+            (hasSubscribers() ? counted("subscribers", 1, "subscription") : "no subscription") +
+            (settings().has("simulatedHosts") ? " on " + counted("simulatedHosts", 1, "simulated host") : "") + "; " +
             counted("topics", 1, "topic") + " with " + counted("queues", 1, "queue") +
             (count("topics", 1) > 1 ? " each." : ".") + selection();
     }

@@ -43,6 +43,7 @@ public final class WorkloadKeys
     private static final int MAX_TOPICS = 10_000;
     private static final int MAX_QUEUES = 32_768;
     private static final int MAX_HOSTS = 32;
+    private static final int MAX_SIMULATED_HOSTS = 100;
     private static final long MIN_LINK_RATE = 100_000;
     private static final long MAX_LINK_RATE = 10_000_000_000L;
     private static final long DEFAULT_LINK_QUEUE_BYTES = 128 << 10;
@@ -140,7 +141,13 @@ public final class WorkloadKeys
         add("useCase", (settings, text) -> settings.with(LoadKey.USE_CASE, choice(text, Stream.of(UseCase.values())
             .collect(Collectors.toMap(UseCase::label, Function.identity())))));
         addCount("publisherHosts", LoadKey.PUBLISHER_HOSTS, 1, MAX_HOSTS);
-        addCount("subscriberHosts", LoadKey.SUBSCRIBER_HOSTS, 0, MAX_HOSTS);
+        // Other machines cannot reach the servers that the rig starts.
+        add("subscriberHosts", (settings, text) ->
+        {
+            final boolean isSimulated = settings.get(LoadKey.NAMESERVER).isEmpty();
+            settings.with(isSimulated ? LoadKey.SIMULATED_HOSTS : LoadKey.SUBSCRIBER_HOSTS,
+                count(text, 0, isSimulated ? MAX_SIMULATED_HOSTS : MAX_HOSTS));
+        });
     }
 
     private static void addTiming()

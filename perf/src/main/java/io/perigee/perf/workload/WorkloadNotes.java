@@ -133,6 +133,9 @@ public final class WorkloadNotes
         final List<String> peerKeys = workload.keysStarting(PeerPart.PREFIX);
         add(target.parts().isEmpty() && !peerKeys.isEmpty(), "%s: no effect %s.", String.join(", ", peerKeys), reason);
         ignored(FOREIGN.contains(target), reason, "threading");
+        add(load.mergesHosts(),
+            "subscriberHosts: the consumers of the target %s share the sockets of their process, as on one host.",
+            target.label());
         ignored(!load.isRocketMq(), reason, "clientDefaults");
         ignored(!load.isRocketMq() && Target.KAFKA != target, reason, "linger");
         ignored("ipc".equalsIgnoreCase(workload.text("transport", "")) && (load.isTcp() || Target.CLUSTER == target),

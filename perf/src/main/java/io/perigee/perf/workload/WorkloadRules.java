@@ -22,6 +22,7 @@ import static io.perigee.perf.scenario.LoadKey.LATE_SUBSCRIBERS;
 import static io.perigee.perf.scenario.LoadKey.PRODUCERS;
 import static io.perigee.perf.scenario.LoadKey.PUBLISHER_HOSTS;
 import static io.perigee.perf.scenario.LoadKey.QUEUES;
+import static io.perigee.perf.scenario.LoadKey.SIMULATED_HOSTS;
 import static io.perigee.perf.scenario.LoadKey.SUBSCRIBER_HOSTS;
 import static io.perigee.perf.scenario.LoadKey.THREADS;
 import static io.perigee.perf.scenario.LoadKey.TOPICS;
@@ -115,7 +116,8 @@ final class WorkloadRules
         if (UseCase.PUB_SUB != useCase)
         {
             require(load.subscriptions() > 0 && 1 == load.consumers() * load.get(QUEUES) * load.get(PRODUCERS) &&
-                0 == load.get(KEYS) + load.get(LoadKey.TAGS) + load.get(LATE_SUBSCRIBERS) && !load.hasSeveralHosts(),
+                0 == load.get(KEYS) + load.get(LoadKey.TAGS) + load.get(LATE_SUBSCRIBERS) + load.get(SIMULATED_HOSTS) &&
+                !load.hasSeveralHosts(),
                 "has the useCase %s, which takes one topic, queue, producer, subscription and host, and no keys",
                 useCase.label());
             require(Target.PERIGEE == target || Target.PLAIN == target ||
@@ -200,10 +202,16 @@ final class WorkloadRules
         if (load.hasSeveralHosts())
         {
             require(!load.get(LoadKey.NAMESERVER).isEmpty(),
-                "has several hosts: start a broker, and name it with --nameserver");
+                "has several publisherHosts: start a broker, and name it with --nameserver");
             require(0 == load.get(LATE_SUBSCRIBERS), "cannot have late subscriptions on several hosts");
-            require(load.get(SUBSCRIBER_HOSTS) <= load.subscriptions(),
-                "has more subscriberHosts than subscriptionsPerTopic");
+        }
+        require(load.get(SUBSCRIBER_HOSTS) + load.get(SIMULATED_HOSTS) <= load.subscriptions(),
+            "has more subscriberHosts than subscriptionsPerTopic");
+        if (load.get(SIMULATED_HOSTS) > 0)
+        {
+            require(Carrier.UDP == load.get(LoadKey.CARRIER) || load.isTcp(),
+                "needs transport udp for its subscriberHosts");
+            require(!load.has(LoadKey.PLACED), "cannot place the threads of subscriberHosts: remove one of the keys");
         }
     }
 

@@ -226,6 +226,8 @@ class ComparisonTest
 
         assertHas(markdown, "a backlog of 10,000,000, a backlog of 1,000,000 for NATS JetStream |");
         assertHas(markdown, "a lag of 4,000 for NATS JetStream");
+        assertHas(markdown, "NATS JetStream has its consumers on one host");
+        assertFalse(markdown.contains("Kafka has its consumers"), markdown);
         assertHas(markdown, "Archive has one stream without keys");
         assertHas(markdown, "1.5 s after 0 s of warm-up: replay-udp.");
         assertFalse(markdown.contains("p50"), markdown);

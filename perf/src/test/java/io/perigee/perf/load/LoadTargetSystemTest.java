@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -197,6 +198,28 @@ class LoadTargetSystemTest
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shouldGiveEachSimulatedHostAMediaDriver(final int hosts)
+    {
+        final LoadSettings broker = newSettings().with(LoadKey.FLUSH, "async");
+        try (PerigeeServer server = EmbeddedServer.launch(broker))
+        {
+            final LoadSettings load = workload(broker, "transport=udp,subscriptionsPerTopic=4")
+                .with(LoadKey.SIMULATED_HOSTS, hosts);
+            try (LoadTarget target = new PerigeeTarget(load))
+            {
+                final long driversBefore = driverThreads();
+                final LoadResult result = new LoadRun(load, target, new LoadControl()).run();
+
+                assertEquals("", result.failure());
+                assertEquals(500, result.json().path("received").asLong());
+                assertEquals(hosts, driverThreads() - driversBefore);
+            }
+            assertNothingIsLeft(broker, server);
+        }
+    }
+
     @Test
     void shouldJoinSeveralHostsAndTimeRoundTrips()
     {
@@ -263,6 +286,12 @@ class LoadTargetSystemTest
         assertTrue(result.number("/takenPerSecond") > 0 && result.number("/takenPerSecond") <= 101);
         // Ten keys take turns at 100 values a second.
         assertTrue(result.number("/maxStaleMs") >= 90, result.json()::toString);
+    }
+
+    private static long driverThreads()
+    {
+        return Thread.getAllStackTraces().keySet().stream()
+            .filter((thread) -> thread.getName().contains("driver-conductor")).count();
     }
 
     private static CompletableFuture<LoadResult> join(

@@ -115,7 +115,10 @@ class WorkloadFileTest
         linkRate: 100m                            | needs transport udp
         linkRate: 100m\\ntarget: archive           | which the target archive lacks
         linkQueue: 100                            | it must be 4KiB to 16MiB
-        subscriberHosts: 1                        | name it with --nameserver
+        publisherHosts: 2                         | name it with --nameserver
+        subscriberHosts: 1                        | needs transport udp for its subscriberHosts
+        subscriberHosts: 2\\ntransport: udp        | has more subscriberHosts than subscriptionsPerTopic
+        subscriberHosts: 1\\ntransport: udp\\nplaced: true | cannot place the threads of subscriberHosts
         window: 65537                             | has a window above 65,536, which only a peer takes
         producerRate: max/100k\\ntarget: gateway   | has a window above 65,536, which only a peer takes
         target: archive\\npeer.server.a: 1         | use peer.driver.NAME or peer.archive.NAME
@@ -165,6 +168,19 @@ class WorkloadFileTest
     }
 
     @Test
+    void shouldSimulateSubscriberHostsOnlyWithTheServersOfTheRig()
+    {
+        final Definition workload = parse("transport: udp\nsubscriptionsPerTopic: 4\nsubscriberHosts: 2");
+        final LoadSettings simulated = workload.loads("").get(0);
+        final LoadSettings real = workload.loads("localhost:9876").get(0);
+
+        assertEquals(2, simulated.toJson().path("simulatedHosts").asInt());
+        assertFalse(simulated.with(LoadKey.NAMESERVER, "localhost:9876").hasSeveralHosts());
+        assertEquals(0, real.get(LoadKey.SIMULATED_HOSTS));
+        assertTrue(real.hasSeveralHosts());
+    }
+
+    @Test
     void shouldGiveEthernetToAllShippedRowsOverUdp()
     {
         WorkloadFile.SHIPPED.stream().flatMap((name) -> WorkloadFile.shipped(name).stream())
@@ -207,6 +223,7 @@ class WorkloadFileTest
         network: ethernet                          | network: no effect in shared memory
         peer.producer.linger.ms: 0                 | peer.producer.linger.ms: no effect for the target perigee
         secure: true\\ntransport: ipc               | secure: no effect on clients in shared memory
+        target: nats\\nsubscriptionsPerTopic: 2\\nsubscriberHosts: 2 | share the sockets of their process
         """)
     void shouldNoteAKeyThatDoesNotDoWhatItSays(final String text, final String sentence)
     {
