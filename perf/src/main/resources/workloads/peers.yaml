@@ -154,6 +154,7 @@ network: ethernet
 subscriptionsPerTopic: 50
 subscriberHosts: 50
 keys: 10k
+figures: [thousands, delivery-cpu]
 against:
   - {target: kafka, warmup: auto/2m, window: 65536}
   - {target: rocketmq, warmup: auto/2m, window: 4096, maxLag: 8k, linger: 10ms}
@@ -167,6 +168,7 @@ network: ethernet
 subscriptionsPerTopic: 50
 subscriberHosts: 1
 keys: 10k
+figures: [thousands, delivery-cpu]
 against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
 name: fan-out-classic

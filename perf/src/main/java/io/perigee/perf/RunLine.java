@@ -47,12 +47,7 @@ final class RunLine
         {
             line.append(String.format(Locale.ROOT, "direct %.0f %%  ", 100 * json.path("directShare").asDouble()));
         }
-        if (json.has("loadCpuUs"))
-        {
-            line.append(String.format(Locale.ROOT, "cpu/msg %sload %.3fus  ", !json.has("serverCpuUs") ? "" :
-                String.format(Locale.ROOT, "server %.3fus ", json.path("serverCpuUs").asDouble()),
-                json.path("loadCpuUs").asDouble()));
-        }
+        line.append(processorTimes(result));
         if (json.has("diskWrittenBytesPerMessage"))
         {
             line.append(String.format(Locale.ROOT, "disk/msg written %.1fB read %.1fB  ",
@@ -100,6 +95,23 @@ final class RunLine
     static String label(final String name)
     {
         return name.replaceFirst("p99(?=9)", "p99.");
+    }
+
+    private static String processorTimes(final LoadResult result)
+    {
+        final JsonNode json = result.json();
+        final StringBuilder text = new StringBuilder();
+        if (json.has("loadCpuUs"))
+        {
+            text.append(String.format(Locale.ROOT, "cpu/msg %sload %.3fus  ", !json.has("serverCpuUs") ? "" :
+                String.format(Locale.ROOT, "server %.3fus ", json.path("serverCpuUs").asDouble()),
+                json.path("loadCpuUs").asDouble()));
+        }
+        if (json.has("serverCpuNsPerDelivery"))
+        {
+            text.append(String.format(Locale.ROOT, "cpu/delivery server %.1fns  ", Figure.DELIVERY_CPU.of(result)));
+        }
+        return text.toString();
     }
 
     /** A count for 1,000 messages of the servers and of the load; empty if the run has neither. */

@@ -40,6 +40,8 @@ public enum Figure
     CORES("cores of the servers", "/serverCpuUs", 1e6),
     IDLE_CPU("% of a core", "/idleCpuPercent", 1),
     SERVER_CPU("CPU time of the broker per message, us", "/serverCpuUs", 1),
+    /** A delivery is one message at one subscription. */
+    DELIVERY_CPU("CPU time of the broker per delivery, ns", "/serverCpuNsPerDelivery", 1),
     FORCES("fsyncs per message", "/forcesPerMessage", 1),
     UNWANTED("unwanted messages", "/unwanted", 1),
     ROUND_TRIPS("p50, in round trips of a request", "/roundTrips", 1),

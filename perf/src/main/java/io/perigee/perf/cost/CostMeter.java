@@ -119,6 +119,11 @@ public final class CostMeter
         if (servers.cpuNs() > 0)
         {
             json.put("serverCpuUs", round(servers.cpuNs() / NANOS_PER_MICRO / messages, 3));
+            // With watch lists, a subscription gets only a part of the messages.
+            if (step.get(LoadKey.SUBSCRIBERS) > 1 && step.subscriptions() > 0 && 0 == step.get(LoadKey.WATCHED_KEYS))
+            {
+                json.put("serverCpuNsPerDelivery", round(servers.cpuNs() / messages / step.subscriptions(), 1));
+            }
         }
         if (threads(false).findAny().isPresent())
         {

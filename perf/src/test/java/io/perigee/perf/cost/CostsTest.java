@@ -3,6 +3,7 @@ package io.perigee.perf.cost;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Workload;
 import io.perigee.process.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -62,6 +63,24 @@ class CostsTest
         assertEquals(1, json.path("serverWakeUpsPerMessage").asDouble(), 0.5);
         assertEquals(2 * MESSAGES, json.at("/serverThreads/cat/wakeUpsPerSecond").asDouble(), MESSAGES);
         assertTrue(json.path("udpSendsPerMessage").asDouble() >= 1, json::toString);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldDivideTheTimeOfTheServersByTheDeliveries()
+    {
+        final CostMeter meter = new CostMeter(new LoadSettings().with(LoadKey.WORKLOAD, Workload.E2E)
+            .with(LoadKey.SUBSCRIBERS, 50).with(LoadKey.CARRIER, Carrier.IPC)
+            .with(LoadKey.SERVER_PIDS, List.of(CostMeter.SELF)));
+        while (!json.has("serverCpuUs"))
+        {
+            meter.begin();
+            meter.end();
+            meter.addTo(json, 1_000_000_000, MESSAGES);
+        }
+
+        assertEquals(1_000 * json.path("serverCpuUs").asDouble() / 50,
+            json.path("serverCpuNsPerDelivery").asDouble(), 0.1);
     }
 
     @Test
