@@ -171,6 +171,23 @@ keys: 10k
 figures: [thousands, delivery-cpu]
 against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
+# Two cores must carry the broker and the 50 clients of either side.
+name: fan-out-latency-udp
+description: UDP, 50 subscriptions on 50 hosts, keys
+flush: async
+transport: udp
+network: ethernet
+subscriptionsPerTopic: 50
+subscriberHosts: 50
+keys: 10k
+producerRate: 100
+figures: [first-reader-p50, first-reader-p99, last-reader-p50, last-reader-p99, delivery-cpu]
+against:
+  - target: kafka
+    warmup: auto/2m
+    peer.producer.max.in.flight.requests.per.connection: 1
+    peer.producer.batch.size: 16384
+---
 name: fan-out-classic
 description: classic API, UDP, 50 subscriptions, keys
 target: classic

@@ -66,6 +66,8 @@ final class LoadRun
     private final LoadControl control;
     /** Null on one host. */
     private final Hosts hosts;
+    /** Null if the run has no first and last reader. */
+    private final ReaderLatencies readers;
     private final RunWatch watch;
     private final TurnLink link;
     private final boolean isScaled;
@@ -92,6 +94,7 @@ final class LoadRun
         this.target = target;
         this.control = control;
         this.hosts = hosts;
+        readers = ReaderLatencies.of(settings);
         watch = new RunWatch(settings, control);
         link = new TurnLink(settings);
         isScaled = settings.has(LoadKey.SCALED);
@@ -180,7 +183,7 @@ final class LoadRun
             final int[] share = Arrays.copyOfRange(
                 live, live.length * loop / loopCount, live.length * (loop + 1) / loopCount);
             final SubscriberLoop subscriber = new SubscriberLoop(share, settings, target, control,
-                settings.get(LoadKey.ROLE).isEmpty() ? this::record : hosts::echo);
+                settings.get(LoadKey.ROLE).isEmpty() ? this::recordLive : (sequence, timeNs) -> hosts.echo(timeNs));
             subscribers.add(subscriber);
             control.addSubscriber(subscriber.progress());
         }
@@ -207,8 +210,18 @@ final class LoadRun
         recorder.record(System.nanoTime() - intendedNs);
     }
 
+    private void recordLive(final long sequence, final long intendedNs)
+    {
+        final long latencyNs = System.nanoTime() - intendedNs;
+        recorder.record(latencyNs);
+        if (null != readers)
+        {
+            readers.record(sequence, latencyNs);
+        }
+    }
+
     /** Late subscriptions give the latency only if there are no others, and only that of the measured messages. */
-    private void recordLate(final long intendedNs)
+    private void recordLate(final long sequence, final long intendedNs)
     {
         if (subscribers.isEmpty() && intendedNs - measureNs >= 0)
         {
@@ -271,7 +284,8 @@ final class LoadRun
     /** Read the backlog with a subscription that is closed afterwards. */
     private void replayOnce(final int index)
     {
-        final SubscriberLoop loop = new SubscriberLoop(new int[] {index}, settings, target, control, (timeNs) -> {});
+        final SubscriberLoop loop =
+            new SubscriberLoop(new int[] {index}, settings, target, control, (sequence, timeNs) -> {});
         final Progress progress = loop.progress();
         final LongSupplier lag = () -> control.ofPublishers(Count.WANTED) - progress.get(Count.RECEIVED);
         final Thread thread = start(loop, SubscriberLoop.THREAD_NAME);
@@ -318,6 +332,10 @@ final class LoadRun
         slaveLagNs = settings.get(LoadKey.SLAVES) > 0 ? target.slaveLagNs() : null;
         slaveLags.reset();
         ackRecorder.restart();
+        if (null != readers)
+        {
+            readers.restart();
+        }
         hostPause.restart();
         measurement = new Measurement(step, target, control, recorder, this::received);
         measureNs = System.nanoTime();
@@ -367,6 +385,10 @@ final class LoadRun
                 result.json().set("ackLatencyUs", LatencySummary.of(ackRecorder.total()).toJson());
             }
             started.addLatencies(result);
+        }
+        if (null != readers)
+        {
+            readers.addTo(result.json());
         }
         if (slaveLags.getTotalCount() > 0)
         {

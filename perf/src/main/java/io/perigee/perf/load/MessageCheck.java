@@ -7,7 +7,6 @@ import io.perigee.perf.scenario.UseCase;
 import org.agrona.DirectBuffer;
 
 import java.util.Arrays;
-import java.util.function.LongConsumer;
 
 /**
  * Checks that one subscription gets each message once, whole, from its topic, and in the order in which its producer
@@ -23,7 +22,7 @@ final class MessageCheck implements LoadHandler
     private static final long UNLABELLED_BITS = 0xF000;
 
     private final Traffic traffic;
-    private final LongConsumer onTimed;
+    private final TimedHandler timedHandler;
     private final int streamsPerTopic;
     /** Asynchronous sends of Apache's client overtake each other. */
     private final boolean isOrdered;
@@ -39,11 +38,10 @@ final class MessageCheck implements LoadHandler
     private long malformed;
     private long offsetSum;
 
-    /** @param onTimed gets the intended send time of each timed message. */
-    MessageCheck(final LoadSettings settings, final Traffic traffic, final LongConsumer onTimed)
+    MessageCheck(final LoadSettings settings, final Traffic traffic, final TimedHandler timedHandler)
     {
         this.traffic = traffic;
-        this.onTimed = onTimed;
+        this.timedHandler = timedHandler;
         streamsPerTopic = streamsPerTopic(settings);
         isOrdered = !settings.isRocketMq();
         isQueueKnown = isQueueKnown(settings);
@@ -166,12 +164,13 @@ final class MessageCheck implements LoadHandler
         final int stream, final boolean checksQueue, final DirectBuffer buffer, final int offset, final int length)
     {
         final long intendedNs = buffer.getLong(offset);
+        final long sequence = buffer.getLong(offset + Traffic.SEQUENCE_OFFSET);
         if (0 != intendedNs)
         {
-            onTimed.accept(intendedNs);
+            timedHandler.onTimed(sequence, intendedNs);
         }
         if (!traffic.hasPayload(buffer, offset, length) || checksQueue && isQueueKnown &&
-            stream % traffic.queues() != traffic.queue(buffer.getLong(offset + Traffic.SEQUENCE_OFFSET)))
+            stream % traffic.queues() != traffic.queue(sequence))
         {
             malformed++;
         }

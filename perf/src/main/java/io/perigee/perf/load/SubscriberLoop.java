@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 
 /**
  * A thread that polls subscriptions in turn. A message counts as received when all of them have it. It cannot wait on
@@ -47,14 +46,13 @@ final class SubscriberLoop implements Runnable
      * Create a loop.
      *
      * @param indexes of its subscriptions.
-     * @param onTimed gets the intended send time of each timed message.
      */
     SubscriberLoop(
         final int[] indexes,
         final LoadSettings settings,
         final LoadTarget target,
         final LoadControl control,
-        final LongConsumer onTimed)
+        final TimedHandler timedHandler)
     {
         this.indexes = indexes;
         this.target = target;
@@ -65,7 +63,7 @@ final class SubscriberLoop implements Runnable
         isPlaced = settings.has(LoadKey.PLACED) && !settings.has(LoadKey.CLASSIC);
         subscribers = new LoadSubscriber[indexes.length];
         checks = new MessageCheck[indexes.length];
-        Arrays.setAll(checks, (i) -> new MessageCheck(settings, target.traffic, onTimed));
+        Arrays.setAll(checks, (i) -> new MessageCheck(settings, target.traffic, timedHandler));
     }
 
     @Override

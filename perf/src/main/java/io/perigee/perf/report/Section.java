@@ -24,7 +24,8 @@ record Section(String load, List<String> sides, List<List<LoadResult>> allRuns, 
 {
     private static final double MICROS_PER_MILLI = 1_000;
     private static final List<Figure> FIGURES = List.of(Figure.RATE, Figure.FULL_RATE, Figure.CATCH_UP, Figure.P50,
-        Figure.P90, Figure.P99, Figure.P999, Figure.P9999, Figure.MAX, Figure.ACK_P50, Figure.ACK_P99,
+        Figure.P90, Figure.P99, Figure.P999, Figure.P9999, Figure.MAX, Figure.FIRST_READER_P50,
+        Figure.FIRST_READER_P99, Figure.LAST_READER_P50, Figure.LAST_READER_P99, Figure.ACK_P50, Figure.ACK_P99,
         Figure.SLAVE_LAG_P50, Figure.SLAVE_LAG_P99, Figure.SERVER_CPU, Figure.DELIVERY_CPU, Figure.LOAD_CPU,
         Figure.SERVER_CALLS, Figure.LOAD_CALLS, Figure.SERVER_WAKE_UPS, Figure.LOAD_WAKE_UPS, Figure.UDP_SENDS,
         Figure.LOG_BYTES, Figure.FORCES, Figure.ALLOCATED);

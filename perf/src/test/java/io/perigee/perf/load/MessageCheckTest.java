@@ -179,7 +179,7 @@ class MessageCheckTest
     {
         traffic = new Traffic(load);
         bodies = traffic.newBodies();
-        check = new MessageCheck(load, traffic, (intendedNs) -> {});
+        check = new MessageCheck(load, traffic, (sequence, intendedNs) -> {});
     }
 
     private int stream(final long sequence)
