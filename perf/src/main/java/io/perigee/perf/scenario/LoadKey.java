@@ -183,7 +183,7 @@ public final class LoadKey<T>
     public static final LoadKey<String> ROLE = text("ROLE");
     /** The topic at which the hosts of a run meet. */
     public static final LoadKey<String> MEETING_TOPIC = text("MEETING_TOPIC");
-    /** The start of the names of the run's topics and groups, if the hosts have agreed on one. */
+    /** The start of the names of the run's topics and groups; empty for a name that no other run has. */
     public static final LoadKey<String> TOPIC = text("TOPIC");
 
     // The result.

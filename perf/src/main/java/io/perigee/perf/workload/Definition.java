@@ -38,6 +38,8 @@ public final class Definition
     private static final int DEFAULT_WINDOW = 16_384;
     private static final int DEFAULT_SIZE_BYTES = 100;
     private static final String DEFAULT_RATE = "10k";
+    /** The first topic at a new broker. Its name is fixed, so that a setting of the broker can refer to it. */
+    private static final String OWN_TOPIC = "perf-topic";
     /** The OpenMessaging Benchmark's files ask for full load with this rate. */
     private static final String UNREACHABLE_RATE = "10000000";
     /** Clients with threads keep the bodies of their window in the heap. */
@@ -160,7 +162,8 @@ public final class Definition
             .with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "sync")
             .with(LoadKey.SIZE_BYTES, DEFAULT_SIZE_BYTES).with(LoadKey.WINDOW, DEFAULT_WINDOW)
             .with(LoadKey.THREADING, "shared").with(LoadKey.IDLE, "yield")
-            .with(LoadKey.NAMESERVER, nameserver).with(LoadKey.ANY_CARRIER, !nameserver.isEmpty());
+            .with(LoadKey.NAMESERVER, nameserver).with(LoadKey.ANY_CARRIER, !nameserver.isEmpty())
+            .with(LoadKey.TOPIC, nameserver.isEmpty() ? OWN_TOPIC : "");
         for (final String key : WorkloadKeys.names())
         {
             try

@@ -181,6 +181,13 @@ class WorkloadFileTest
     }
 
     @Test
+    void shouldFixTheNameOfTheTopicOnlyAtANewBroker()
+    {
+        assertEquals("perf-topic", parse("topics: 2").loads("").get(0).get(LoadKey.TOPIC));
+        assertEquals("", parse("topics: 2").loads("localhost:9876").get(0).get(LoadKey.TOPIC));
+    }
+
+    @Test
     void shouldGiveEthernetToAllShippedRowsOverUdp()
     {
         WorkloadFile.SHIPPED.stream().flatMap((name) -> WorkloadFile.shipped(name).stream())
