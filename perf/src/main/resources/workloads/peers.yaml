@@ -171,6 +171,19 @@ keys: 10k
 figures: [thousands, delivery-cpu]
 against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
+name: fan-out-shared-udp
+description: UDP, 50 subscriptions on 50 hosts, keys, a shared stream by MDC
+flush: async
+transport: udp
+network: ethernet
+subscriptionsPerTopic: 50
+subscriberHosts: 50
+keys: 10k
+perigee.broker.shared.stream: mdc:40123
+perigee.broker.shared.topics: perf-topic
+figures: [thousands, delivery-cpu]
+against: {target: kafka, warmup: auto/2m, window: 65536}
+---
 # Two cores must carry the broker and the 50 clients of either side.
 name: fan-out-latency-udp
 description: UDP, 50 subscriptions on 50 hosts, keys
