@@ -24,13 +24,13 @@ import org.HdrHistogram.Histogram;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static io.perigee.perf.scenario.LoadResult.round;
 
@@ -58,18 +58,20 @@ final class LoadRun
     private final HostPause hostPause = new HostPause();
     private final CoreSpeed coreSpeed = new CoreSpeed(System::nanoTime);
     private final List<PublisherLoop> publishers = new ArrayList<>();
+    /** The loops of the live subscriptions on this host. */
+    private final List<SubscriberLoop> subscribers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final LoadSettings settings;
     private final LoadTarget target;
     private final LoadControl control;
     /** Null on one host. */
     private final Hosts hosts;
+    /** Null if the run has no first and last reader. */
+    private final ReaderLatencies readers;
     private final RunWatch watch;
     private final TurnLink link;
     private final boolean isScaled;
 
-    /** Null without subscriptions on this host. */
-    private SubscriberLoop subscriber;
     /** Null without late subscriptions. */
     private SubscriberLoop late;
     /** Null between measurements. */
@@ -92,6 +94,7 @@ final class LoadRun
         this.target = target;
         this.control = control;
         this.hosts = hosts;
+        readers = ReaderLatencies.of(settings);
         watch = new RunWatch(settings, control);
         link = new TurnLink(settings);
         isScaled = settings.has(LoadKey.SCALED);
@@ -129,9 +132,10 @@ final class LoadRun
         {
             results.get(0).conclude(search);
         }
-        if (settings.has(LoadKey.DIRECT) && null != subscriber)
+        if (settings.has(LoadKey.DIRECT) && !subscribers.isEmpty())
         {
-            results.get(0).json().put("directShare", round(subscriber.directShare(), 3));
+            results.get(0).json().put("directShare",
+                round(subscribers.stream().mapToDouble(SubscriberLoop::directShare).average().orElseThrow(), 3));
         }
         return results.get(0);
     }
@@ -160,12 +164,9 @@ final class LoadRun
         if (null != hosts)
         {
             hosts.start(publishers.stream().map(PublisherLoop::progress).toArray(Progress[]::new),
-                Stream.ofNullable(subscriber).map(SubscriberLoop::progress).toArray(Progress[]::new), this::record);
+                subscribers.stream().map(SubscriberLoop::progress).toArray(Progress[]::new), this::record);
         }
-        if (null != subscriber)
-        {
-            start(subscriber, SubscriberLoop.THREAD_NAME);
-        }
+        subscribers.forEach((subscriber) -> start(subscriber, SubscriberLoop.THREAD_NAME));
         awaitConnected(() -> 1 == control.ofSubscribers(Count.CONNECTED), "subscribers");
         publishers.forEach((publisher) -> start(publisher, PublisherLoop.THREAD_NAME));
         awaitConnected(() -> 1 == control.ofPublishers(Count.CONNECTED), "publishers");
@@ -176,10 +177,14 @@ final class LoadRun
         final int liveCount = settings.get(LoadKey.SUBSCRIBERS) - settings.get(LoadKey.LATE_SUBSCRIBERS);
         final int[] live = IntStream.range(0, liveCount).filter((i) -> null == hosts || hosts.hasSubscription(i))
             .toArray();
-        if (live.length > 0)
+        final int loopCount = Math.min(live.length, target.subscriberThreads());
+        for (int loop = 0; loop < loopCount; loop++)
         {
-            subscriber = new SubscriberLoop(live, settings, target, control,
-                settings.get(LoadKey.ROLE).isEmpty() ? this::record : hosts::echo);
+            final int[] share = Arrays.copyOfRange(
+                live, live.length * loop / loopCount, live.length * (loop + 1) / loopCount);
+            final SubscriberLoop subscriber = new SubscriberLoop(share, settings, target, control,
+                settings.get(LoadKey.ROLE).isEmpty() ? this::recordLive : (sequence, timeNs) -> hosts.echo(timeNs));
+            subscribers.add(subscriber);
             control.addSubscriber(subscriber.progress());
         }
         if (liveCount < settings.get(LoadKey.SUBSCRIBERS))
@@ -205,10 +210,20 @@ final class LoadRun
         recorder.record(System.nanoTime() - intendedNs);
     }
 
-    /** Late subscriptions give the latency only if there are no others, and only that of the measured messages. */
-    private void recordLate(final long intendedNs)
+    private void recordLive(final long sequence, final long intendedNs)
     {
-        if (null == subscriber && intendedNs - measureNs >= 0)
+        final long latencyNs = System.nanoTime() - intendedNs;
+        recorder.record(latencyNs);
+        if (null != readers)
+        {
+            readers.record(sequence, latencyNs);
+        }
+    }
+
+    /** Late subscriptions give the latency only if there are no others, and only that of the measured messages. */
+    private void recordLate(final long sequence, final long intendedNs)
+    {
+        if (subscribers.isEmpty() && intendedNs - measureNs >= 0)
         {
             record(intendedNs);
         }
@@ -269,7 +284,8 @@ final class LoadRun
     /** Read the backlog with a subscription that is closed afterwards. */
     private void replayOnce(final int index)
     {
-        final SubscriberLoop loop = new SubscriberLoop(new int[] {index}, settings, target, control, (timeNs) -> {});
+        final SubscriberLoop loop =
+            new SubscriberLoop(new int[] {index}, settings, target, control, (sequence, timeNs) -> {});
         final Progress progress = loop.progress();
         final LongSupplier lag = () -> control.ofPublishers(Count.WANTED) - progress.get(Count.RECEIVED);
         final Thread thread = start(loop, SubscriberLoop.THREAD_NAME);
@@ -316,6 +332,10 @@ final class LoadRun
         slaveLagNs = settings.get(LoadKey.SLAVES) > 0 ? target.slaveLagNs() : null;
         slaveLags.reset();
         ackRecorder.restart();
+        if (null != readers)
+        {
+            readers.restart();
+        }
         hostPause.restart();
         measurement = new Measurement(step, target, control, recorder, this::received);
         measureNs = System.nanoTime();
@@ -365,6 +385,10 @@ final class LoadRun
                 result.json().set("ackLatencyUs", LatencySummary.of(ackRecorder.total()).toJson());
             }
             started.addLatencies(result);
+        }
+        if (null != readers)
+        {
+            readers.addTo(result.json());
         }
         if (slaveLags.getTotalCount() > 0)
         {
