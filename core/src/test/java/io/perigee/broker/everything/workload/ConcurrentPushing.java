@@ -51,9 +51,14 @@ class ConcurrentPushing extends Pushing
                 return ConsumeConcurrentlyStatus.RECONSUME_LATER;
             }
             messages.forEach((message) -> reading.onConsumed(identify(message)));
-            progress++;
+            onConsumed();
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
+    }
+
+    void onConsumed()
+    {
+        progress++;
     }
 
     boolean fails(final MessageExt message, final boolean wasSlow)

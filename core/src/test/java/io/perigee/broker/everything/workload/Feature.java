@@ -1,6 +1,5 @@
 package io.perigee.broker.everything.workload;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.world.World;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** The features that a seed draws from, each with its processes. */
@@ -54,10 +52,7 @@ public enum Feature
     DIRECT((world) -> List.of(new DirectSubscribing(world, true))),
     PASS((world) ->
     {
-        // The loads are too light for a large share. Those of all readers are now large at random, and mostly so.
-        final RandomGenerator shares = world.simulation.random("shares");
-        world.cluster.addSettings(
-            (ctx) -> ctx.set(BrokerContext.LARGE_SHARE, (count) -> shares.nextInt(10) < 3 ? Long.MAX_VALUE : 0));
+        world.useLargeShares(3);
         // Messages with one user flag travel as short sends.
         world.checker.sends.areAlike = true;
         final Subscribing reader = new Subscribing(world, Selection.ALL, false);
@@ -66,6 +61,10 @@ public enum Feature
         return List.of(reader, new DirectSubscribing(world, false),
             new Publishing(world, World.ORDERS, false), new Publishing(world, World.TRADES, true));
     }),
+    LATE_STREAM(Streaming::late),
+    PROCESS_STREAM(Streaming::ofProcess),
+    CLASSIC_STREAM(Streaming::ofClassicProcess),
+    SHARED_STREAM(Streaming::shared),
     GROUP((world) -> members(world, () -> new Subscribing(world, Selection.ALL, true))),
     TAGS((world) -> List.of(new Subscribing(world, Selection.TAGS, world.random.nextBoolean()))),
     SQL((world) -> List.of(new Subscribing(world, Selection.SQL, world.random.nextBoolean()))),

@@ -16,6 +16,7 @@ import io.perigee.protocol.access.SecurityMode;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -24,8 +25,11 @@ final class Restricted extends Publishing
 {
     /** A policy affects running sessions within a second. */
     private static final long GRACE_NS = SECONDS.toNanos(1);
+    /** In a second; more than any user needs. */
+    private static final long RATE_BYTES = 16 * 1024 * 1024;
 
     private final Set<Sent> forbidden = new HashSet<>();
+    private final RandomGenerator rates;
     private long forbiddenNs = Long.MAX_VALUE;
     /** When the policy was applied. A log that is taken back may lose it. */
     private int takeBackCount;
@@ -33,6 +37,8 @@ final class Restricted extends Publishing
     Restricted(final World world)
     {
         super(world, World.ORDERS, true);
+        rates = world.simulation.random("rates");
+        world.hasPolicy = true;
         checker.explain(ErrorCode.ACCESS_DENIED);
         world.network.identify(world.operator.process.address, TestIdentities.ADMIN);
         world.cluster.addSettings((ctx) ->
@@ -57,6 +63,8 @@ final class Restricted extends Publishing
     @Override
     void act()
     {
+        checker.require(null == world.passes || !world.passes.hasBlocks(process),
+            Verdict.UNSELECTED, () -> "a user gets a log stream without the right");
         if (!world.isHealed && 0 == random.nextInt(3))
         {
             final boolean isAllowed = Long.MAX_VALUE != forbiddenNs;
@@ -91,6 +99,8 @@ final class Restricted extends Publishing
         forbiddenNs = Long.MAX_VALUE;
         forbidden.clear();
         takeBackCount = checker.log(broker).takeBackCount;
-        admin.applyPolicy(TestIdentities.policy(rules, Quotas.NONE));
+        // A user with a rate must leave the shared stream.
+        final long rate = rates.nextInt(3) > 0 ? Quotas.UNSET : RATE_BYTES;
+        admin.applyPolicy(TestIdentities.policy(rules, new Quotas(Quotas.UNSET, rate, Quotas.UNSET)));
     }
 }

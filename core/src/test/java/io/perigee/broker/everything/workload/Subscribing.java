@@ -66,7 +66,7 @@ class Subscribing extends Workload
             cursors.put(topic, new ReaderCursor(readings.get(topic), process.name, order()));
         }
         timerRandom = world.simulation.random(process.name + ".timer");
-        final PerigeeClient client = process.connect();
+        final PerigeeClient client = connect();
         for (final String broker : nameBrokers())
         {
             final Events events = new Events(broker);
@@ -90,6 +90,17 @@ class Subscribing extends Workload
     ReaderCursor.Order order()
     {
         return isMember ? ReaderCursor.Order.ASCENDING : ReaderCursor.Order.ONCE;
+    }
+
+    PerigeeClient connect()
+    {
+        return process.connect();
+    }
+
+    /** Whether it does not poll at all. */
+    boolean isFrozen()
+    {
+        return false;
     }
 
     Subscriber subscribe(final PerigeeClient client, final Subscription subscription)
@@ -116,7 +127,7 @@ class Subscribing extends Workload
         int poll()
         {
             final boolean isTimed = 0 != intervalNs && !world.isHealed;
-            if (isTimed && world.simulation.nowNs() - pollNs < intervalNs)
+            if (isFrozen() || isTimed && world.simulation.nowNs() - pollNs < intervalNs)
             {
                 return 0;
             }

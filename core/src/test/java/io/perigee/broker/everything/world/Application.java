@@ -11,6 +11,8 @@ import io.perigee.client.Subscription;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.internal.shared.BorrowedTransport;
+import io.perigee.client.internal.shared.SharedTable;
+import io.perigee.client.internal.shared.StreamSharing;
 import io.perigee.client.internal.shared.testing.SimulatedProcess;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
@@ -20,6 +22,7 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.ForwardingTransport;
 import io.perigee.transport.mux.MuxClientTransport;
 import io.perigee.transport.mux.OverflowTransport;
 import org.agrona.concurrent.IdleStrategy;
@@ -49,6 +52,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
     /** The I/O thread of a client polls for longer than this after its last work, and needs no wake-up meanwhile. */
     private static final long POLL_NS = MILLISECONDS.toNanos(2);
     private static final long REST_NS = MILLISECONDS.toNanos(40);
+    /** The shortest ring of a stream that subscribers share. */
+    private static final int RING_LENGTH = 64 * 1024;
     private static final List<String> WAITS =
         Stream.of(ErrorCode.values()).filter(WaitingQueue::isReason).map(ErrorCode::label).toList();
 
@@ -77,6 +82,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<Runnable> killActions = new ArrayList<>();
     private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
+    private final SharedTable<AutoCloseable> streams = new SharedTable<>();
     private ClientTransport trunks;
     private boolean isWanted;
     private boolean hasExited;
@@ -139,6 +145,12 @@ public final class Application implements SimulatedProcess, IdleStrategy
     public void poll(final IntSupplier duty)
     {
         duties.add(maySleep ? new PollLoop(duty) : duty);
+    }
+
+    /** Step so often that its subscribers do not count as polling rarely. */
+    public void pollOften()
+    {
+        wishes.add(() -> true);
     }
 
     /** Let virtual time pass inside a poll or a listener. The other threads of the process continue. */
@@ -325,7 +337,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     ClientContext configure(final ClientContext context)
     {
-        return context.nameServers(SimulatedNameServer.ADDRESSES).transportLauncher(this::transport)
+        return context.nameServers(SimulatedNameServer.ADDRESSES).transportLauncher(ProcessTransport::new)
             .datagrams(host.datagramTransport()).nanoClock(this).epochClock(clock).random(random)
             .idleStrategy(() -> this).clientId(name + "-" + ++clientCount)
             .maxInFlight(random.nextInt(4, 100)).creditBytes(random.nextInt(4_096, 32_768))
@@ -342,6 +354,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
             .set(ClientContext.RECONNECT_MIN, MILLISECONDS.toNanos(20))
             .set(ClientContext.RECONNECT_MAX, MILLISECONDS.toNanos(200))
             .set(ClientContext.COMMIT_INTERVAL, MILLISECONDS.toNanos(100))
+            .set(ClientContext.STREAM_RING_LENGTH, RING_LENGTH)
             .set(ClientContext.KEY_BROKER, KeyBroker.NAMED)
             .set(ClientContext.CLOSE_TIMEOUT, MILLISECONDS.toNanos(200));
     }
@@ -405,6 +418,33 @@ public final class Application implements SimulatedProcess, IdleStrategy
         workedNs = workCount > 0 ? world.simulation.nowNs() : workedNs;
         checkWishes();
         return workCount;
+    }
+
+    /** The classic clients of a process share their log streams. */
+    private final class ProcessTransport extends ForwardingTransport implements StreamSharing
+    {
+        ProcessTransport()
+        {
+            super(transport());
+        }
+
+        @Override
+        public SharedTable<AutoCloseable> streams()
+        {
+            return streams;
+        }
+
+        @Override
+        public ClientTransport lendTransport()
+        {
+            return transport();
+        }
+
+        @Override
+        public void close()
+        {
+            target().close();
+        }
     }
 
     private final class PollLoop implements IntSupplier, Runnable

@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.world;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.Checker;
 import io.perigee.protocol.access.Identity;
 import io.perigee.sim.SimulatedNetwork;
@@ -37,6 +38,10 @@ public final class World
     public long takeoverNs = Long.MIN_VALUE;
     /** Whether senders of every kind have some messages that need several of Ethernet's frames. */
     public boolean hasLongMessages;
+    /** Whether the brokers have a policy, in which Bob has all rights of a user. */
+    public boolean hasPolicy;
+    /** Null unless a feature {@linkplain #observePasses() observes} them. */
+    public PassTap passes;
     /** The credentials of new processes; null for none. */
     public Identity identity;
     /** Runs inside the next call of a listener, which is slow therefore; null for none. */
@@ -92,6 +97,27 @@ public final class World
         sharesLinks = true;
         cluster.addSettings(
             (ctx) -> ctx.transport(new MuxServerTransport(ctx.transport(), ctx.nanoClock(), this::fail)));
+    }
+
+    /**
+     * Before the first start: the loads are too light for a large share, so make those of all readers large at random.
+     *
+     * @param smallTenths how often a review finds a share small.
+     */
+    public void useLargeShares(final int smallTenths)
+    {
+        final RandomGenerator shares = simulation.random("shares");
+        cluster.addSettings((ctx) ->
+            ctx.set(BrokerContext.LARGE_SHARE, (_) -> shares.nextInt(10) < smallTenths ? Long.MAX_VALUE : 0));
+    }
+
+    public void observePasses()
+    {
+        if (null == passes)
+        {
+            passes = new PassTap(cluster.swarm.segmentLength());
+            network.tap(passes);
+        }
     }
 
     public <T> T any(final List<T> choices)
