@@ -62,6 +62,30 @@ class ContextsTest
     }
 
     @Test
+    void shouldRefuseASharedStreamThatIsNoGroupOrMdcPort()
+    {
+        for (final String stream : List.of("239.192.0.1", "239.192.0.2:40123", "239.192.0.255:40123", "224.0.0.1:40123",
+            "10.0.0.1:40123", "239.192.0.257:1", "mdc", "mdc:0", "mdc:65536", "mdc:1/1/1", "[ff05::1]:40123",
+            "mdc:10911", "mdc:10912", "aeron:udp?endpoint=239.192.0.1:40123"))
+        {
+            final String message = assertThrows(IllegalArgumentException.class,
+                () -> new AeronServerContext().set(AeronServerContext.SHARED_STREAM, stream).conclude()).getMessage();
+            assertTrue(message.startsWith("perigee.broker.shared.stream is "), message);
+        }
+    }
+
+    @Test
+    void shouldRefuseAGroupWithoutAnInterface()
+    {
+        assertEquals(
+            "perigee.broker.shared.stream is 239.192.0.1:40123, but no interface has the address 192.0.2.77: " +
+            "bind the broker to an interface with multicast, or use mdc:40123",
+            assertThrows(IllegalArgumentException.class,
+                wildcard("192.0.2.77").set(AeronServerContext.SHARED_STREAM, "239.192.0.1:40123")::conclude)
+                .getMessage());
+    }
+
+    @Test
     void shouldFillInWhatDependsOnOtherSettings()
     {
         final AeronServerContext server = new AeronServerContext().set(REQUEST_PORT, 20_000).conclude();
