@@ -8,6 +8,7 @@ import io.perigee.server.command.machine.Finding;
 import io.perigee.server.command.machine.LogoutCheck;
 import io.perigee.server.command.machine.MachineChecks;
 import io.perigee.server.command.machine.NetworkChecks;
+import io.perigee.server.command.machine.SharedStreamChecks;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
@@ -63,6 +64,7 @@ final class DoctorCommand implements Callable<Integer>
             ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
             ServerOptions.apply(context, PerigeeServerContext.CORES, cores);
             findings.addAll(new MachineChecks(context).run());
+            findings.addAll(SharedStreamChecks.sender(context));
             findings.add(LogoutCheck.run());
             findings.addAll(new DiskChecks(context).run());
             if (!context.get(PerigeeServerContext.CREDENTIALS).isEmpty())

@@ -224,8 +224,7 @@ final class AeronSharedStreamSource implements SharedStreamSource, ControlledFra
         }
     }
 
-    /** The explanation of an attempt to which no datagram came. */
-    String silence()
+    private String silence()
     {
         return channel.isMulticast() ?
             "no datagram of the group arrives: let multicast pass the switches and firewalls, or use MDC" :

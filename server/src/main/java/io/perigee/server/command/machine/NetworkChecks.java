@@ -70,6 +70,7 @@ public final class NetworkChecks
             .forEach((replica) -> findings.add(follower(replica)));
         replicas.keySet().stream().map(pathFindings::get).filter(Objects::nonNull).forEach(findings::addAll);
         replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
+        replicas.forEach((name, replica) -> findings.addAll(sharedStream(name, replica)));
         return findings;
     }
 
@@ -291,6 +292,18 @@ public final class NetworkChecks
             // The replica may be away, and a user may lack the right to monitor.
             return Failures.isRefusal(ex.code()) && ErrorCode.ACCESS_DENIED != ex.code() ?
                 List.of(Finding.failed("broker", name + ": " + ex.getMessage(), ex.code().hint())) : List.of();
+        }
+    }
+
+    private List<Finding> sharedStream(final String name, final BrokerInfo replica)
+    {
+        try (Admin admin = client.admin(replica).timeout(timeoutOf(replica)))
+        {
+            return SharedStreamChecks.receiver(name, replica.address(), admin.listSettings());
+        }
+        catch (final PerigeeException ignore)
+        {
+            return List.of(); // The replica may be away, and a user may lack the right to monitor.
         }
     }
 
