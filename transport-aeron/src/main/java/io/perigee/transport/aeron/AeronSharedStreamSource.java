@@ -28,8 +28,9 @@ final class AeronSharedStreamSource implements SharedStreamSource, ControlledFra
     /**
      * The media driver that carries UDP.
      *
-     * @param pacer     null unless polls serve its sockets.
-     * @param isRinging whether it rings the doorbell for datagrams.
+     * @param connection of this transport to it.
+     * @param pacer      null unless polls serve its sockets.
+     * @param isRinging  whether it rings the doorbell for datagrams.
      */
     record Carrier(AeronConnection connection, Pacer pacer, boolean isRinging)
     {

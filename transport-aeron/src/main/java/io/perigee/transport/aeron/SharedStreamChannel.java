@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
  * {@code 239.192.0.1:40123/1/77}. Each end builds its own Aeron channel from it.
  *
  * @param group    for multicast; null for MDC.
+ * @param port     of the group, or at the broker.
+ * @param ttl      of the broker's datagrams to a group, and of the status messages of its receivers.
  * @param streamId which follows from the broker's address, so that a receiver spends no memory on other brokers.
  */
 public record SharedStreamChannel(InetAddress group, int port, int ttl, int streamId)
