@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import com.sun.management.ThreadMXBean;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.protocol.HeaderFlyweight;
 import io.perigee.platform.idle.Doorbell;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
@@ -33,12 +34,14 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
 import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -218,6 +221,32 @@ class SharedStreamSystemTest
         launch(MDC);
 
         assertCarries(BLOCK_FRAMES, join(pair.client));
+    }
+
+    @Test
+    void shouldContinueAfterLostDatagramsWithoutAskingForThem() throws IOException
+    {
+        final DatagramRelay relay = new DatagramRelay(port);
+        others.add(relay);
+        pair.clientContext.set(AeronClientContext.ADDRESS_MAP, "127.0.0.1:" + port + "=127.0.0.1:" + relay.port());
+        launch(MDC);
+        final Reader reader = new Reader(pair.client.join(pair.server.address(), sink.channel()));
+        final SplittableRandom random = new SplittableRandom(1);
+
+        pair.await("frames of three terms", () ->
+        {
+            if (sent - reader.next < 2 * BLOCK_FRAMES || 0 == random.nextInt(100))
+            {
+                trySendBlock();
+            }
+            relay.poll((datagram) ->
+            {
+                assertNotEquals(HeaderFlyweight.HDR_TYPE_NAK, datagram[HeaderFlyweight.TYPE_FIELD_OFFSET]);
+                return datagram.length > FULL_LENGTH && 0 == random.nextInt(50) ? List.of() : List.of(datagram);
+            });
+            return reader.poll() - reader.lost > 3 * TERM_FRAMES;
+        });
+        assertTrue(reader.lost > 0);
     }
 
     @Test
