@@ -167,10 +167,11 @@ final class Pass implements PullSource
         return pull.sentBytes > sentBytes;
     }
 
+    /** A stream in memory is live: the short turns of late pulls would not let many streams return from a lag. */
     @Override
     public long position()
     {
-        return State.STREAMING == state ? stream.position() : AT_END;
+        return State.STREAMING == state && stream.position() < passes.writer.hotPosition() ? stream.position() : AT_END;
     }
 
     @Override
