@@ -130,8 +130,9 @@ public final class DirectPulls
      * Send the reports that are due, as far as there is room.
      *
      * @param silenceNs after which a pull at the end of its queue is returned, so that it waits as a long poll does.
+     * @param isHeldUp  whether an unread block holds up the frames that name the ends of the queues.
      */
-    void poll(final long nowNs, final long silenceNs)
+    void poll(final long nowNs, final long silenceNs, final boolean isHeldUp)
     {
         final boolean isPeriodic = nowNs - nextReportNs >= 0;
         if (queues.isEmpty() || !isPeriodic && !isReturnDue)
@@ -148,7 +149,7 @@ public final class DirectPulls
             final DirectPull direct = queue.pull().direct();
             if (isPeriodic && direct.isReading())
             {
-                checkProgress(queue, nowNs, silenceNs);
+                checkProgress(queue, nowNs, silenceNs, isHeldUp);
             }
             if (DirectPull.State.RETURNING == direct.state())
             {
@@ -183,7 +184,8 @@ public final class DirectPulls
         queues.clear();
     }
 
-    private void checkProgress(final QueueSubscription queue, final long nowNs, final long silenceNs)
+    private void checkProgress(
+        final QueueSubscription queue, final long nowNs, final long silenceNs, final boolean isHeldUp)
     {
         final DirectPull direct = queue.pull().direct();
         final long nextOffset = queue.position().nextOffset();
@@ -196,7 +198,7 @@ public final class DirectPulls
         {
             direct.transition(DirectPull.State.RETURNING);
         }
-        else if (isBehind || 0 != direct.messageCount || queue.pull().keptBytes() > 0)
+        else if (isBehind || isHeldUp || 0 != direct.messageCount || queue.pull().keptBytes() > 0)
         {
             send(queue, READS_ON);
         }

@@ -227,7 +227,7 @@ public final class DirectReader
         read();
         checkStall();
         sendRequest();
-        pulls.poll(nowNs, WINDOW == source ? DirectPulls.REPORT_INTERVAL_NS : SILENCE_NS);
+        pulls.poll(nowNs, WINDOW == source ? DirectPulls.REPORT_INTERVAL_NS : SILENCE_NS, blocks.isInBlock());
     }
 
     /** The current frame must be the last one of this poll. */
