@@ -281,7 +281,7 @@ public final class Passes
         {
             pass.transition(Pass.State.OFF);
         }
-        if (pass.cursors.isEmpty() && Source.OWN_STREAM == pass.source)
+        if (Source.OWN_STREAM == pass.source && (pass.cursors.isEmpty() || position < pass.stream.position()))
         {
             pass.start(position);
             // The pulls of a session have one user, and so one rate.
@@ -381,9 +381,12 @@ public final class Passes
         {
             return Pass.State.OFF == pass.state() && isLive(position);
         }
-        // A pull that is behind the stream catches up by itself, so that the other pulls do not wait.
+        // A pull that is behind a live stream catches up by itself, so that the other pulls do not wait. It would never
+        // catch up with a late stream, so that goes back for it.
         final long lead = position - pass.stream.position();
-        return Pass.State.STREAMING == pass.state() && lead >= 0 && lead <= MAX_LEAD_LENGTH;
+        final long backlog = endPosition - pass.stream.position();
+        final boolean isLate = backlog >= Math.max(-lead, Stretch.fullLength(segmentLength));
+        return Pass.State.STREAMING == pass.state() && (lead >= 0 || isLate) && Math.abs(lead) <= MAX_LEAD_LENGTH;
     }
 
     /** The estimate takes all pulls of the session to be like this one. The stream ends if that is far from true. */
