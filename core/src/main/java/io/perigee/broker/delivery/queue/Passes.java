@@ -272,7 +272,8 @@ public final class Passes
         final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
         final boolean isDue = NO_POSITION != position &&
             (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
-        if (!isDue || !hasPlace(pass, position, isShared) || !marks.trySendStart(cursor, position, isShared))
+        // The client keeps what it is told here, also if its session is admitted to the shared stream only later.
+        if (!isDue || !hasPlace(pass, position, isShared) || !marks.trySendStart(cursor, position, isInShared(cursor)))
         {
             return false;
         }
@@ -413,7 +414,12 @@ public final class Passes
 
     private boolean isShared(final Pass pass, final QueueCursor cursor)
     {
-        return cursor.wantsAll && shared.hasTopic(cursor.queue.topicId()) && shared.admits(pass.session);
+        return isInShared(cursor) && shared.admits(pass.session);
+    }
+
+    private boolean isInShared(final QueueCursor cursor)
+    {
+        return cursor.wantsAll && shared.hasTopic(cursor.queue.topicId());
     }
 
     private boolean hasSharedTopic(final Pass pass)
