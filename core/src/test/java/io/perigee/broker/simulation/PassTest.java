@@ -6,9 +6,6 @@ import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.MessageHandler;
-import io.perigee.client.OutgoingMessage;
-import io.perigee.client.PublishedTopic;
-import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.WindowMapper;
@@ -22,10 +19,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PassMarkDecoder;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.RecordsDecoder;
-import io.perigee.protocol.access.Identity;
-import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Quotas;
-import io.perigee.protocol.access.SecurityMode;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,12 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -48,31 +39,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Subscribers with default settings, which get one pass through the log: from the window, or in their own stream. */
-class PassTest extends SubscriberCluster
+class PassTest extends PassFixture
 {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final String OTHER = "other";
-    private static final int QUEUES = 4;
-    /** Long enough for the reviews of the broker. */
-    private static final int SETTLE_MS = 400;
-
     private enum Source
     {
         WINDOW, FRAMES
     }
 
-    private final List<String> sent = new ArrayList<>();
     private final long[] nextOffsets = new long[QUEUES];
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final RecordsDecoder records = new RecordsDecoder();
-    private Node node;
-    private Publisher publisher;
-    private PublishedTopic other;
     private Member member;
     private Subscriber subscriber;
     private UnsafeBuffer mapping;
     private int mappingCount;
-    private int sentCount;
     private int pulledMessages;
     private int passedMessages;
     private int startCount;
@@ -82,18 +62,7 @@ class PassTest extends SubscriberCluster
     @BeforeEach
     void launch()
     {
-        final Identity identity = TestIdentities.of(Principal.Kind.BROKER, "b1", "b1");
-        settings = (ctx) -> ctx.securityMode(SecurityMode.OPTIONAL).identity(() -> identity)
-            .set(BrokerContext.TRACE_INTERVAL, 10)
-            .set(BrokerContext.MAX_MESSAGE_LENGTH, 2048).set(BrokerContext.MAX_ATTRIBUTES_LENGTH, 512);
-        network.shareMemory("10.0.1.2");
-        node = new Node("b1");
-        node.administer((admin) -> admin.alterTopic(TOPIC, QUEUES, QUEUES, Permission.READ | Permission.WRITE));
-        node.administer((admin) -> admin.createTopic(OTHER, QUEUES));
-        publisher = node.client.addPublisher(TOPIC, node.name, 0);
-        other = publisher.addTopic(OTHER);
-        publisher.awaitConnected(TIMEOUT);
-        await(() -> publisher.poll() >= 0 && other.isResolved());
+        startBroker((ctx) -> ctx.set(BrokerContext.TRACE_INTERVAL, 10));
         network.tap(new JoinedBlocks((sender, receiver, buffer, offset, length) -> onFrame(buffer, offset, length)));
     }
 
@@ -527,47 +496,6 @@ class PassTest extends SubscriberCluster
     private long inPass(final Source source)
     {
         return Source.WINDOW == source ? subscriber.directMessages() : passedMessages;
-    }
-
-    /** Send a burst in each millisecond, and let it arrive. */
-    private void flow(final int durationMs, final int burstLength, final IntFunction<OutgoingMessage> messages)
-    {
-        for (int i = 0; i < durationMs * burstLength; i++)
-        {
-            final OutgoingMessage message = messages.apply(sentCount++);
-            for (long result = publisher.offer(message); result < 0; result = publisher.offer(message))
-            {
-                assertEquals(Publisher.BACK_PRESSURED, result);
-                passMs(1);
-                publisher.poll();
-            }
-            if (burstLength - 1 == i % burstLength)
-            {
-                passMs(1);
-                publisher.poll();
-            }
-        }
-        assertTrue(publisher.awaitAnswers(TIMEOUT));
-        passMs(5);
-    }
-
-    private OutgoingMessage own(final int queueId, final String body)
-    {
-        sent.add(body);
-        return message(queueId, body);
-    }
-
-    private OutgoingMessage keyed(final int number)
-    {
-        final UnsafeBuffer key = new UnsafeBuffer(new byte[]{'k', (byte)('0' + number % QUEUES)});
-        return own(number % QUEUES, "m" + number).keys(key, 0, key.capacity());
-    }
-
-    private OutgoingMessage foreign(final int number)
-    {
-        final UnsafeBuffer key = new UnsafeBuffer("secret".getBytes(StandardCharsets.US_ASCII));
-        return message(number % QUEUES, "secret" + number).topic(other).keys(key, 0, key.capacity())
-            .property("secret", "secret");
     }
 
     private long samples(final Stage stage)

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -54,6 +55,7 @@ abstract class SubscriberCluster
     /** Bodies that the members have got. */
     final List<String> received = new ArrayList<>();
     Consumer<BrokerContext> settings = (ctx) -> {};
+    Consumer<ClientContext> clientSettings = (ctx) -> {};
     long sessionTimeoutMs = 600;
     private int hostCount;
 
@@ -86,7 +88,7 @@ abstract class SubscriberCluster
     {
         final SimulatedClock clock = newClock();
         final SimulatedHost host = network.host("10.0.1." + hostCount, actor);
-        return new ClientContext().set(ClientContext.LOGS_FAULTS, false)
+        final ClientContext context = new ClientContext().set(ClientContext.LOGS_FAULTS, false)
             .nameServers(SimulatedNameServer.ADDRESSES).clientId("client" + hostCount).maxMessageLengthBytes(2048)
             .set(ClientContext.RECONNECT_MAX, TimeUnit.MILLISECONDS.toNanos(100))
             .set(ClientContext.KEEP_ALIVE_INTERVAL, TimeUnit.MILLISECONDS.toNanos(100))
@@ -94,6 +96,8 @@ abstract class SubscriberCluster
             .transport(host.clientTransport()).datagrams(host.datagramTransport())
             .nanoClock(clock).epochClock(clock).random(simulation.random("client" + hostCount))
             .idleStrategy(() -> new SteppingIdleStrategy(() -> passMs(1)));
+        clientSettings.accept(context);
+        return context;
     }
 
     /** A broker with two queues of the topic. */
@@ -192,14 +196,17 @@ abstract class SubscriberCluster
     {
         final List<Subscriber> subscribers = new ArrayList<>();
         final List<String> events = new ArrayList<>();
+        /** Further polls of its thread. */
+        final List<IntSupplier> duties = new ArrayList<>();
         final PerigeeClient client;
         final GroupAssignment assignment;
+        final SimulatedActor actor;
+        final String address;
         MessageHandler handler = (message) -> {};
         int limit = 10;
         /** Between the starts of two polls. */
         long intervalMs;
         private final Supplier<Subscription> subscription;
-        private final SimulatedActor actor;
         private boolean wasConnected;
         private long pollNs;
 
@@ -208,6 +215,7 @@ abstract class SubscriberCluster
             this.subscription = subscription;
             actor = simulation.actor("member" + hostCount, this::poll).idleMaxNs(TimeUnit.MILLISECONDS.toNanos(1));
             client = PerigeeClient.connect(newContext(actor));
+            address = "10.0.1." + hostCount;
             assignment =
                 new GroupAssignment("AVG", subscription.get(), GroupAssignment::averagely, client.context().random());
         }
@@ -264,7 +272,8 @@ abstract class SubscriberCluster
                 return 0;
             }
             pollNs = simulation.nowNs();
-            return subscribers.stream().mapToInt((subscriber) -> subscriber.poll(this::onMessage, limit)).sum();
+            return subscribers.stream().mapToInt((subscriber) -> subscriber.poll(this::onMessage, limit)).sum() +
+                duties.stream().mapToInt(IntSupplier::getAsInt).sum();
         }
 
         private void onMessage(final RecordView message)
