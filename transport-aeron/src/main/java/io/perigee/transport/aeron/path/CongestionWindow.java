@@ -63,6 +63,9 @@ final class CongestionWindow
     private static final long BURST_NS = MILLISECONDS.toNanos(4);
     private static final int BURST_LENGTH = 16 * 1024;
     private static final int PROBE_SPACING_LENGTH = 8 * 1024;
+    private static final int FAST_LENGTH = 64 * 1024;
+    /** Bytes without a probe count as in flight, so the window of a fast path grows until it holds so many. */
+    private static final int FAST_SPACING_LENGTH = 256 * 1024;
     /** Sparse traffic has a probe after so many bytes, or after this time. */
     private static final int SPARSE_LENGTH = 128 * 1024;
     private static final long SPARSE_NS = SECONDS.toNanos(1);
@@ -166,10 +169,17 @@ final class CongestionWindow
     {
         final long waitedNs = nowNs - probeNs;
         final long unprobedBytes = sentBytes - Math.max(probedBytes, passedBytes);
+        final int spacingLength = isFast() ? Math.min(length / 4 * 3, FAST_SPACING_LENGTH) :
+            Math.max(length / 16, Math.min(length / 4, PROBE_SPACING_LENGTH));
 
-        return waitedNs >= MIN_PROBE_INTERVAL_NS && (waitedNs >= SPARSE_NS ||
-            unprobedBytes >= Math.max(length / 16, Math.min(length / 4, PROBE_SPACING_LENGTH)) ||
+        return waitedNs >= MIN_PROBE_INTERVAL_NS && (waitedNs >= SPARSE_NS || unprobedBytes >= spacingLength ||
             sentBytes - probedBytes >= Math.max(length, SPARSE_LENGTH));
+    }
+
+    /** Whether the path is a LAN with room, and its window holds a whole bundle. It then needs few probes. */
+    boolean isFast()
+    {
+        return length >= FAST_LENGTH && roundTrips.isLocal() && !wasFull && !areBytesScarce();
     }
 
     /** Whether a sender that waits for bytes to pass needs a probe, because none is on its way or that one is late. */
@@ -248,7 +258,7 @@ final class CongestionWindow
     /** The most bytes that may leave in one call. They reach a router at once, so frequent losses allow none. */
     int bundleLength()
     {
-        return lossPpm() > FREQUENT_LOSS_PPM ? 0 : length / 2;
+        return lossPpm() > FREQUENT_LOSS_PPM ? 0 : isFast() ? length : length / 2;
     }
 
     /** Whether bytes on the path are dearer than system calls, because it is full, loses data or is distant. */

@@ -111,6 +111,15 @@ final class Path
         return isSent;
     }
 
+    /** On a fast path a probe waits for the end of a bundle, which it would otherwise divide. */
+    void probeIfDue(final SendStream stream, final long nowNs)
+    {
+        if (window.isProbeDue(nowNs) && (stream.bundle().isEmpty() || !window.isFast()))
+        {
+            probe(stream, nowNs);
+        }
+    }
+
     /** Returns false if datagrams stay in the bundle of the stream, because the socket has no room. */
     boolean tryFlush(final SendStream stream, final long nowNs)
     {
@@ -204,10 +213,7 @@ final class Path
     private void onSent(final SendStream stream, final int length, final long nowNs)
     {
         window.onSent(length, nowNs);
-        if (window.isProbeDue(nowNs))
-        {
-            probe(stream, nowNs);
-        }
+        probeIfDue(stream, nowNs);
         if (mtu.trySearch(window.rttNs(), nowNs))
         {
             search(stream);

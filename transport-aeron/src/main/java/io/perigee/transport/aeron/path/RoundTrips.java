@@ -102,6 +102,12 @@ final class RoundTrips
         return currentNs() - baseNs > SHORT_QUEUE_NS;
     }
 
+    /** Whether the way is shorter than the queue that the target allows, as in a LAN. */
+    boolean isLocal()
+    {
+        return baseNs < OWN_QUEUE_NS;
+    }
+
     boolean hasLongForeignQueue()
     {
         return floorNs - baseNs > MAX_SHARE_NS;

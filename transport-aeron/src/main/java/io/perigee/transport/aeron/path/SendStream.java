@@ -310,6 +310,7 @@ public final class SendStream
         if (!bundle.isEmpty())
         {
             path.tryFlush(this, clock.nanoTime());
+            path.probeIfDue(this, clock.nanoTime());
         }
     }
 

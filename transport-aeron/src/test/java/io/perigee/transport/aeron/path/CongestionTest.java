@@ -292,6 +292,25 @@ class CongestionTest
         assertTrue(sender.probeCount <= 15, sender.probeCount + " probes");
     }
 
+    @Test
+    void shouldSendEachBlockInOneCallAndProbeOnlySomeOnALinkWithRoom()
+    {
+        final int blockCount = 400;
+        final VirtualLink link = new VirtualLink(10_000, 0, 1024, SEED);
+        final VirtualSender sender = new VirtualSender(link, 1, FRAME_LENGTH);
+        sender.frameLimit = 0;
+        for (int i = -blockCount; i < blockCount; i++)
+        {
+            sender.callCount = 0 == i ? 0 : sender.callCount;
+            sender.probeCount = 0 == i ? 0 : sender.probeCount;
+            sender.frameLimit += 32; // Half of the buffer that stands for a term.
+            link.run(2);
+        }
+
+        assertEquals(blockCount, sender.callCount);
+        assertTrue(sender.probeCount <= blockCount / 2, sender.probeCount + " probes");
+    }
+
     /** Ten thousand short datagrams in a second, whose pauses are shorter than two round trips. */
     @Test
     void shouldSendFewProbesForASteadyStreamOfShortDatagrams()

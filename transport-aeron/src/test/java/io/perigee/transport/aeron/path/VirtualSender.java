@@ -49,6 +49,8 @@ final class VirtualSender
     int routeLength = Integer.MAX_VALUE;
     /** Of the most bytes in one call. */
     int longestCallLength;
+    /** Of the calls with several datagrams. */
+    long callCount;
     long probeCount;
     long doubledCount;
     int longestLength;
@@ -139,6 +141,7 @@ final class VirtualSender
             return onDatagram(datagrams, address);
         }
 
+        callCount++;
         longestCallLength = Math.max(longestCallLength, length);
         for (int offset = 0; offset < length; offset += segmentLength)
         {
