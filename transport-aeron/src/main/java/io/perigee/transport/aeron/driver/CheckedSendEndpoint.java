@@ -226,6 +226,11 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
 
     private int write(final ByteBuffer datagram, final InetSocketAddress address)
     {
+        final int result = segments.sendAfterCall(sendDatagramChannel, datagram, address);
+        if (SegmentSink.REFUSED != result)
+        {
+            return result;
+        }
         segments.prepareSingle(sendDatagramChannel);
         return null == connectAddress ? super.send(datagram, address) : super.send(datagram);
     }

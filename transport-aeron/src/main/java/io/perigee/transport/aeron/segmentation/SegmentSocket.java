@@ -13,6 +13,8 @@ public final class SegmentSocket
 {
     private final UdpOptions options;
     private int currentLength = SegmentSink.SINGLE;
+    /** Of the last call with the option; null if the kernel has refused it. */
+    private InetSocketAddress lastReceiver;
 
     public SegmentSocket(final UdpOptions options)
     {
@@ -26,6 +28,18 @@ public final class SegmentSocket
     public void prepareSingle(final DatagramChannel channel)
     {
         trySet(channel, SegmentSink.SINGLE);
+    }
+
+    /**
+     * Send a single datagram without clearing the option, if it fits a segment and follows a call to the same receiver.
+     * That saves the probe after a bundle two system calls.
+     *
+     * @return as {@link SegmentSink#send}. After a refusal, the caller prepares a write of its own.
+     */
+    public int sendAfterCall(final DatagramChannel channel, final ByteBuffer datagram, final InetSocketAddress receiver)
+    {
+        return datagram.remaining() <= currentLength && null != receiver && receiver.equals(lastReceiver) ?
+            send(channel, datagram, currentLength, receiver) : SegmentSink.REFUSED;
     }
 
     /** As {@link SegmentSink#send}, for several datagrams. */
@@ -42,6 +56,7 @@ public final class SegmentSocket
 
         try
         {
+            lastReceiver = receiver;
             return channel.isConnected() ? channel.write(datagrams) : channel.send(datagrams, receiver);
         }
         catch (final PortUnreachableException ignore)
@@ -50,6 +65,7 @@ public final class SegmentSocket
         }
         catch (final IOException ignore)
         {
+            lastReceiver = null;
             return SegmentSink.REFUSED; // Aeron reports an error that single datagrams meet too.
         }
     }
