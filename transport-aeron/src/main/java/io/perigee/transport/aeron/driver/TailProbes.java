@@ -35,6 +35,10 @@ final class TailProbes implements FlowControlSupplier
 {
     /** Streams with shorter pauses send no probes. */
     static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A stream that sends so many bytes at a time probably continues after a pause like its last ones. */
+    static final int BULK_LENGTH = 16 * 1024;
+    /** After a longer pause, a stream is not expected to continue. */
+    static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** By canonical form; of the conductor. */
     private final Map<String, SendChannelEndpoint> endpoints = new HashMap<>();
@@ -77,10 +81,27 @@ final class TailProbes implements FlowControlSupplier
         return endpoint;
     }
 
+    /** A stream that sends in bulk waits for twice its recent pauses, because its next data shows a gap too. */
+    static final class Pauses
+    {
+        private long sentNs;
+        private long longestNs;
+
+        /** Returns the time after which the tail of so many new bytes is repeated. */
+        long onSent(final long length, final long nowNs)
+        {
+            final long pauseNs = nowNs - sentNs;
+            sentNs = nowNs;
+            longestNs = pauseNs < 0 || pauseNs > MAX_PAUSE_NS ? 0 : Math.max(pauseNs, longestNs - longestNs / 8);
+            return length < BULK_LENGTH ? DELAY_NS : Math.max(DELAY_NS, 2 * longestNs);
+        }
+    }
+
     private final class Probe extends UnicastFlowControl
     {
         private final SendChannelEndpoint endpoint;
         private final boolean isResponse;
+        private final Pauses pauses = new Pauses();
         /** Null until the first status message. */
         private InetSocketAddress receiver;
         /** Null until the first idle cycle, and for the endpoints of tests. */
@@ -146,8 +167,8 @@ final class TailProbes implements FlowControlSupplier
 
             if (senderPosition != lastPosition)
             {
+                dueNs = nowNs + pauses.onSent(senderPosition - lastPosition, nowNs);
                 lastPosition = senderPosition;
-                dueNs = nowNs + DELAY_NS;
                 isDue = null != receiver;
             }
             else if (isDue && nowNs - dueNs >= 0)
