@@ -37,6 +37,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     /** Of a datagram with a keep-alive. */
     private static final int SHORT_LENGTH = 128;
 
+    private final SocketWait wait = new SocketWait();
     private final UnsafeBuffer bytes = new UnsafeBuffer();
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
@@ -54,8 +55,6 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private ByteBuffer extensionDatagram;
     private UdpOptions options = UdpOptions.OFF;
     private int streak;
-    /** When the socket was last found empty. */
-    private long emptyNs;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
     /** Null if the figures of senders are not kept. */
@@ -124,10 +123,10 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private InetSocketAddress read(final ByteBuffer buffer)
     {
         final InetSocketAddress source = readSocket(buffer);
+        wait.onRead(null == source, gate, clock);
         if (null == source)
         {
             streak = 0;
-            emptyNs = clock.nanoTime();
             return null;
         }
 
@@ -288,7 +287,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     /**
-     * An answer says how long its probe can have waited in a backlog, which is no queue of the network, and whether the
+     * An answer says how long its probe can have waited in the socket, which is no queue of the network, and whether the
      * sender may pad its datagrams.
      */
     @Override
@@ -308,7 +307,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         }
 
         answer.sessionId(sessionId).streamId(streamId).echoTimestampNs(echo)
-            .receptionDelta(BACKLOG == streak ? clock.nanoTime() - emptyNs : receptionDelta)
+            .receptionDelta(wait.longestNs(clock))
             .version(HeaderFlyweight.CURRENT_VERSION)
             .flags(options.isOn() ? JoinedDatagrams.PADDING_FLAG : 0)
             .headerType(HeaderFlyweight.HDR_TYPE_RTTM)

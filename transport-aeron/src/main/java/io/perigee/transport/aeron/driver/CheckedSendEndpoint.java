@@ -20,6 +20,7 @@ import io.perigee.transport.aeron.segmentation.SegmentSink;
 import io.perigee.transport.aeron.segmentation.SegmentSocket;
 import io.perigee.transport.aeron.segmentation.Segmenter;
 import io.perigee.transport.aeron.segmentation.UdpOptions;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -38,6 +39,8 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
+    private final SocketWait wait = new SocketWait();
+    private final NanoClock clock;
     private final SegmentSocket segments;
     private final SendPaths paths;
     private final AtomicCounter invalidPackets;
@@ -57,9 +60,10 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         final UdpOptions options)
     {
         super(channel, statusIndicator, context);
+        clock = context.senderCachedNanoClock();
         segments = new SegmentSocket(options);
         final Segmenter segmenter = options.isOn() ? new Segmenter(this::writeSegments) : null;
-        paths = new SendPaths(this::write, segmenter, context.senderCachedNanoClock(), table);
+        paths = new SendPaths(this::write, segmenter, clock, table);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
     }
 
@@ -131,12 +135,17 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
 
     private InetSocketAddress read(final ByteBuffer buffer)
     {
+        InetSocketAddress source = null;
         if (null == gate)
         {
-            return super.receive(buffer);
+            source = super.receive(buffer);
         }
-
-        return gate.isOpen() ? gate.onRead(receiveDatagramChannel(), super.receive(buffer)) : null;
+        else if (gate.isOpen())
+        {
+            source = gate.onRead(receiveDatagramChannel(), super.receive(buffer));
+        }
+        wait.onRead(null == source, gate, clock);
+        return source;
     }
 
     @Override
@@ -176,7 +185,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         if (null != stream && 0 == (frame.flags() & RttMeasurementFlyweight.REPLY_FLAG))
         {
             stream.mayPad(0 != (frame.flags() & JoinedDatagrams.PADDING_FLAG));
-            stream.onAnswer(frame.echoTimestampNs(), frame.receptionDelta());
+            stream.onAnswer(frame.echoTimestampNs(), frame.receptionDelta() + wait.longestNs(clock));
         }
         else
         {

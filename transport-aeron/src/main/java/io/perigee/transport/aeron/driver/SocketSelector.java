@@ -19,6 +19,7 @@ final class SocketSelector extends SelectorBlocker
 
     private final boolean isGating;
     private boolean hasWaited;
+    private volatile int wakeCount;
 
     /** @param isGating whether a socket is read only after it was selected. */
     SocketSelector(final boolean isGating)
@@ -49,6 +50,7 @@ final class SocketSelector extends SelectorBlocker
     public boolean await(final long timeoutNs)
     {
         hasWaited = super.await(timeoutNs);
+        wakeCount++;
         return hasWaited;
     }
 
@@ -57,6 +59,12 @@ final class SocketSelector extends SelectorBlocker
     {
         private volatile boolean isOpen = true;
         private boolean isRegistered;
+
+        /** Changes with the end of each sleep on the sockets. */
+        int wakeCount()
+        {
+            return wakeCount;
+        }
 
         boolean isOpen()
         {

@@ -198,7 +198,7 @@ final class CongestionWindow
 
     /**
      * @param bytes     that were sent before the probe.
-     * @param backlogNs the longest time that it can have waited in the receiver's socket.
+     * @param backlogNs the longest time that it and its answer can have waited in their sockets.
      */
     void onAnswer(final long bytes, final long fullRttNs, final long backlogNs, final long nowNs)
     {
