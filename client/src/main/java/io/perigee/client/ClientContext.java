@@ -104,9 +104,10 @@ public final class ClientContext extends Settings<ClientContext>
     /** Time that a pull waits at the broker for messages. */
     @Internal
     public static final Setting<Long> LONG_POLL = internal(SECONDS.toNanos(15));
-    /** Bytes of a log stream that are kept for the subscribers that share it, a power of two. */
+    /** Most bytes of a log stream that are kept for the subscribers that share it, a power of two. */
     @Internal
-    public static final Setting<Integer> STREAM_RING_LENGTH = internal(4 * 1024 * 1024);
+    public static final Setting<Integer> STREAM_RING_LENGTH =
+        internal((int)Math.min(16 * 1024 * 1024, Long.highestOneBit(Runtime.getRuntime().maxMemory() / 16)));
     /** The time without traffic after which the client sends a keep-alive. */
     @Internal
     public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));

@@ -16,26 +16,34 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 /**
  * The newest blocks of a log stream, back to back, for any number of readers. The writer never waits: it moves the tail
  * before it overwrites a block, and a reader checks the tail after it has copied one. An <i>index</i> counts the bytes
- * since the start of the ring. Only {@link #head()}, {@link #endPosition()} and {@link #tryCopy} are for any thread.
+ * since the start of the ring. The ring is short, and so stays in the cache, until a reader falls behind.
+ * <p>
+ * Only {@link #head()}, {@link #endPosition()} and {@link #tryCopy} are for any thread.
  */
 final class BlockRing
 {
     /** The ring has lost a wanted block. */
     static final long LOST = -1;
 
-    private final UnsafeBuffer buffer;
-    private final int capacity;
+    private static final int FIRST_CAPACITY = 256 * 1024;
+    private static final int GROWTH = 4;
+
+    private final int maxCapacity;
     private final AtomicLong head = new AtomicLong();
     private final AtomicLong tail = new AtomicLong();
     private final AtomicLong endPosition = new AtomicLong(-1);
-    /** Of the first block after the last gap. */
+    /** A buffer that was replaced keeps its blocks. */
+    private volatile UnsafeBuffer buffer;
+    private volatile boolean isTooShort;
+    /** The index and the start of the first block after the last gap. */
     private long gaplessIndex;
+    private long gaplessPosition;
 
-    /** @param capacity a power of two, and at least the longest block. */
-    BlockRing(final int capacity)
+    /** @param maxCapacity a power of two, and at least the longest block. */
+    BlockRing(final int maxCapacity)
     {
-        this.buffer = new UnsafeBuffer(new byte[capacity]);
-        this.capacity = capacity;
+        this.maxCapacity = maxCapacity;
+        this.buffer = new UnsafeBuffer(new byte[Math.min(FIRST_CAPACITY, maxCapacity)]);
     }
 
     /** The index of the next block. */
@@ -54,19 +62,25 @@ final class BlockRing
     {
         final int length = BlockLayout.length(block);
         final long index = head.getPlain();
-        long newTail = tail.getPlain();
-        while (index + length - newTail > capacity)
+        if (isTooShort && buffer.capacity() < maxCapacity)
         {
-            newTail += lengthAt(newTail);
+            grow();
+        }
+        final UnsafeBuffer ring = buffer;
+        long newTail = tail.getPlain();
+        while (index + length - newTail > ring.capacity())
+        {
+            newTail += lengthAt(ring, newTail);
         }
         tail.setRelease(newTail);
         VarHandle.storeStoreFence();
 
-        final int offset = offset(index);
-        final int firstLength = Math.min(length, capacity - offset);
-        buffer.putBytes(offset, block, 0, firstLength);
-        buffer.putBytes(0, block, firstLength, length - firstLength);
-        gaplessIndex = BlockLayout.startPosition(block) == endPosition.getPlain() ? gaplessIndex : index;
+        put(ring, index, block, 0, length);
+        if (BlockLayout.startPosition(block) != endPosition.getPlain())
+        {
+            gaplessIndex = index;
+            gaplessPosition = BlockLayout.startPosition(block);
+        }
         head.setRelease(index + length);
         endPosition.setRelease(BlockLayout.endPosition(block));
     }
@@ -74,14 +88,16 @@ final class BlockRing
     /** The index from which the blocks have all messages from a position on, or {@link #LOST}. */
     long find(final long position)
     {
+        final UnsafeBuffer ring = buffer;
         long index = Math.max(tail.getPlain(), gaplessIndex);
-        if (index == head.getPlain() || position < longAt(index + START_OFFSET))
+        if (index == head.getPlain() || position < longAt(ring, index + START_OFFSET))
         {
+            isTooShort |= index > gaplessIndex && position >= gaplessPosition;
             return LOST;
         }
-        while (index < head.getPlain() && longAt(index + END_OFFSET) <= position)
+        while (index < head.getPlain() && longAt(ring, index + END_OFFSET) <= position)
         {
-            index += lengthAt(index);
+            index += lengthAt(ring, index);
         }
         return index;
     }
@@ -89,27 +105,54 @@ final class BlockRing
     /** Copy the block at an index before the head. Returns false if it was overwritten. */
     boolean tryCopy(final long index, final MutableDirectBuffer block)
     {
-        final int length = Math.clamp(lengthAt(index), 0, BlockLayout.MAX_LENGTH);
-        final int offset = offset(index);
-        final int firstLength = Math.min(length, capacity - offset);
-        block.putBytes(0, buffer, offset, firstLength);
-        block.putBytes(firstLength, buffer, 0, length - firstLength);
+        final UnsafeBuffer ring = buffer;
+        final int length = Math.clamp(lengthAt(ring, index), 0, BlockLayout.MAX_LENGTH);
+        final int offset = offset(ring, index);
+        final int firstLength = Math.min(length, ring.capacity() - offset);
+        block.putBytes(0, ring, offset, firstLength);
+        block.putBytes(firstLength, ring, 0, length - firstLength);
         VarHandle.acquireFence();
+        // A reader in the older half would miss a block soon.
+        if (head.getAcquire() - index > ring.capacity() / 2 && ring.capacity() < maxCapacity)
+        {
+            isTooShort = true;
+        }
         return index >= tail.getAcquire();
     }
 
-    private int lengthAt(final long index)
+    private void grow()
     {
-        return buffer.getInt(offset(index + LENGTH_OFFSET), LITTLE_ENDIAN);
+        final UnsafeBuffer old = buffer;
+        final UnsafeBuffer ring = new UnsafeBuffer(new byte[Math.min(maxCapacity, GROWTH * old.capacity())]);
+        final long index = tail.getPlain();
+        final int length = (int)(head.getPlain() - index);
+        final int firstLength = Math.min(length, old.capacity() - offset(old, index));
+        put(ring, index, old, offset(old, index), firstLength);
+        put(ring, index + firstLength, old, 0, length - firstLength);
+        buffer = ring;
+        isTooShort = false;
     }
 
-    private long longAt(final long index)
+    private static void put(
+        final UnsafeBuffer ring, final long index, final DirectBuffer source, final int start, final int length)
     {
-        return buffer.getLong(offset(index), LITTLE_ENDIAN);
+        final int firstLength = Math.min(length, ring.capacity() - offset(ring, index));
+        ring.putBytes(offset(ring, index), source, start, firstLength);
+        ring.putBytes(0, source, start + firstLength, length - firstLength);
     }
 
-    private int offset(final long index)
+    private static int lengthAt(final UnsafeBuffer ring, final long index)
     {
-        return (int)index & capacity - 1;
+        return ring.getInt(offset(ring, index + LENGTH_OFFSET), LITTLE_ENDIAN);
+    }
+
+    private static long longAt(final UnsafeBuffer ring, final long index)
+    {
+        return ring.getLong(offset(ring, index), LITTLE_ENDIAN);
+    }
+
+    private static int offset(final UnsafeBuffer ring, final long index)
+    {
+        return (int)index & ring.capacity() - 1;
     }
 }

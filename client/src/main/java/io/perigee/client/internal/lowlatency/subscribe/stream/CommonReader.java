@@ -39,6 +39,10 @@ public final class CommonReader
     private static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
     /** A shared stream that has brought nothing during so many pauses with own blocks is reported. */
     private static final int SILENT_PAUSES = 30;
+    /** A subscriber attaches when it is at most so far behind. */
+    private static final int MAX_LAG = 16 * 1024 * 1024;
+    /** Of one poll in which the subscriber has not joined. */
+    private static final int MAX_FILL_LENGTH = 1024 * 1024;
     private static final long UNKNOWN = CommonStream.BUSY;
 
     private final ClientContext context;
@@ -108,8 +112,7 @@ public final class CommonReader
     /** The subscriber's own stream has brought a block that ends so far before the end of the log. */
     public void onOwnBlock(final int lagBytes, final long nowNs)
     {
-        if (nowNs - nextReviewNs < 0 || session.isInSharedMemory() ||
-            null == stream && lagBytes > context.get(ClientContext.STREAM_RING_LENGTH) * 2L)
+        if (nowNs - nextReviewNs < 0 || session.isInSharedMemory() || null == stream && lagBytes > MAX_LAG)
         {
             return;
         }
@@ -212,7 +215,7 @@ public final class CommonReader
     /** Returns whether the ring has reached the position. */
     private boolean fill(final long position, final long nowNs)
     {
-        final long limit = head() + context.get(ClientContext.STREAM_RING_LENGTH) / 4;
+        final long limit = head() + MAX_FILL_LENGTH;
         long lastHead = -1;
         while (!hasReached(position) && lastHead != head() && head() < limit)
         {
