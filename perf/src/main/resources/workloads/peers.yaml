@@ -171,6 +171,7 @@ keys: 10k
 figures: [thousands, delivery-cpu]
 against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
+# The shared stream waits for no reader, so the producer must stay within what the readers can buffer.
 name: fan-out-shared-udp
 description: UDP, 50 subscriptions on 50 hosts, keys, a shared stream by MDC
 flush: async
@@ -181,8 +182,9 @@ subscriberHosts: 50
 keys: 10k
 perigee.broker.shared.stream: mdc:40123
 perigee.broker.shared.topics: perf-topic
+maxLag: 16k
 figures: [thousands, delivery-cpu]
-against: {target: kafka, warmup: auto/2m, window: 65536}
+against: {target: kafka, warmup: auto/2m, window: 65536, maxLag: 83886}
 ---
 # Two cores must carry the broker and the 50 clients of either side.
 name: fan-out-latency-udp

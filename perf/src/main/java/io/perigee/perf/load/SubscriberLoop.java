@@ -148,15 +148,19 @@ final class SubscriberLoop implements Runnable
             LockSupport.parkNanos(THREADED_PAUSE_NS);
         }
         int workCount = 0;
+        boolean hasMore = false;
         for (int i = 0; i < count; i++)
         {
-            workCount += subscribers[i].poll(POLL_LIMIT);
+            final int messageCount = subscribers[i].poll(POLL_LIMIT);
+            workCount += messageCount;
+            hasMore |= messageCount >= POLL_LIMIT;
         }
         if (0 < workCount)
         {
             publish();
         }
-        return workCount;
+        // A host that has had all its messages sleeps, and must not be kept polling by the messages of the others.
+        return hostCount > 1 && !hasMore ? 0 : workCount;
     }
 
     private void publish()
