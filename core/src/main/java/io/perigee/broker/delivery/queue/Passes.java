@@ -321,7 +321,8 @@ public final class Passes
         {
             return ErrorCode.OK;
         }
-        final ErrorCode status = pass.topicIds.size() > PassFrames.MAX_TOPICS ? ErrorCode.REQUEST_INVALID : rights(pass);
+        final ErrorCode status =
+            pass.topicIds.size() > PassFrames.MAX_TOPICS ? ErrorCode.REQUEST_INVALID : rights(pass);
         if (ErrorCode.OK == status)
         {
             final String topic = topics.nameOf(pass.topicIds.getInt(0));
