@@ -516,7 +516,8 @@ class PassTest extends PassFixture
         markCount += PassMarkDecoder.TEMPLATE_ID == templateId ? 1 : 0;
         if (RecordsDecoder.TEMPLATE_ID == templateId)
         {
-            final boolean isOfPass = JoinedBlocks.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId();
+            final boolean isOfPass =
+                JoinedBlocks.PULL_ID == records.wrapAndApplyHeader(buffer, offset, header).pullId();
             passedMessages += isOfPass ? records.recordCount() : 0;
             pulledMessages += isOfPass ? 0 : records.recordCount();
             framesToMembers.accept(buffer.getStringWithoutLengthAscii(offset, length));

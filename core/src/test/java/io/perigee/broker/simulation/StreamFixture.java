@@ -14,6 +14,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PassFrames.Source;
 import io.perigee.protocol.PassRequestDecoder;
+import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Quotas;
@@ -138,6 +139,10 @@ abstract class StreamFixture extends PassFixture
         {
             hosts.get(senderId).onRequest(request.wrapAndApplyHeader(buffer, offset, header));
         }
+        else if (PullDecoder.TEMPLATE_ID == templateId && hosts.containsKey(senderId))
+        {
+            hosts.get(senderId).pullCount++;
+        }
         else if (RecordsDecoder.TEMPLATE_ID == templateId && hosts.containsKey(receiverId))
         {
             final Host host = hosts.get(receiverId);
@@ -175,6 +180,8 @@ abstract class StreamFixture extends PassFixture
         int ownMessages;
         int processMessages;
         long blockBytes;
+        /** The pulls that it has opened. */
+        int pullCount;
         /** By the id of the session. */
         private final Map<Long, Source> sources = new HashMap<>();
 
@@ -296,12 +303,6 @@ abstract class StreamFixture extends PassFixture
         public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String text)
         {
             events.add("refused " + code);
-        }
-
-        @Override
-        public void onQueueLost(final String topic, final int queueId)
-        {
-            events.add("lost");
         }
 
         /** Wait for these messages, and check that no others follow. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.Reader;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -181,7 +182,9 @@ class StreamSourcesTest extends StreamFixture
         final Host host = new Host();
         final Reader reader = host.subscribe(source, (subscription) -> subscription.group("g"));
         settle(source, host);
-        reader.handler = (_) -> reader.events.add("message");
+        final int pullCount = host.pullCount;
+        final List<Boolean> followsNewPull = new ArrayList<>();
+        reader.handler = (_) -> followsNewPull.add(host.pullCount > pullCount);
 
         overtake(host, () -> node.administer((admin) ->
         {
@@ -189,8 +192,8 @@ class StreamSourcesTest extends StreamFixture
             admin.deleteGroup("g");
         }));
 
-        await(() -> !reader.events.isEmpty());
-        assertEquals("lost", reader.events.getFirst());
+        await(() -> !followsNewPull.isEmpty());
+        assertTrue(followsNewPull.getFirst());
     }
 
     @ParameterizedTest
@@ -257,6 +260,24 @@ class StreamSourcesTest extends StreamFixture
         assertTrue(host.blockBytes > 0 && host.blockBytes < QUEUES * creditBytes + 2_048, "sent " + host.blockBytes);
         host.readers.forEach((reader) -> reader.limit = 100);
         host.readers.forEach((reader) -> reader.assertReceived(sent));
+    }
+
+    @Test
+    void shouldKeepTheRestOfABlockForAFullLink()
+    {
+        startBroker(Source.OWN_STREAM);
+        final Host[] hosts = {new Host(), new Host()};
+        final Reader stopped = hosts[0].subscribe((subscription) -> subscription.creditBytes(1 << 20));
+        hosts[1].subscribe();
+        settle(Source.OWN_STREAM, hosts);
+
+        stopped.limit = 0;
+        flow(60, 4, (i) -> own(i % QUEUES, "%5d".formatted(i).repeat(300)));
+        assertTrue(hosts[0].ownMessages < hosts[1].ownMessages);
+        stopped.limit = 100;
+
+        stopped.assertReceived(sent);
+        assertEquals(0, hosts[0].pulledMessages);
     }
 
     /** A simulated link allocates for each frame that the client sends, so the count is not 0. */

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -63,6 +64,25 @@ class BlockRingTest
             {
                 assertEquals(expectedIndex(position), ring.find(position), "position " + position);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldGrowForAReaderThatFallsBehind(final long seed)
+    {
+        final Random random = new Random(seed);
+        final BlockRing growing = new BlockRing(64 * CAPACITY);
+        final ArrayDeque<UnsafeBuffer> unread = new ArrayDeque<>();
+        long index = 0;
+        while (growing.head() - index < 60 * CAPACITY)
+        {
+            unread.add(Blocks.draw(random, Math.max(0, growing.endPosition())));
+            growing.add(unread.getLast());
+
+            assertTrue(growing.tryCopy(index, copy));
+            assertArrayEquals(unread.getFirst().byteArray(), Blocks.bytesOf(copy));
+            index += random.nextBoolean() ? unread.remove().capacity() : 0;
         }
     }
 
