@@ -33,8 +33,7 @@ class LateStreamTest extends StreamFixture
     {
         startBroker(Source.OWN_STREAM);
         node.administer((admin) -> admin.forceAlterTopic(TOPIC, queueCount, queueCount, Permission.READ_WRITE));
-        publisher = node.client.addPublisher(TOPIC, node.name, 0);
-        publisher.awaitConnected(TIMEOUT);
+        reopenPublisher();
         flow(1_000, 16, (i) -> own(i % queueCount, i + "x".repeat(100)));
         final Host host = new Host();
 

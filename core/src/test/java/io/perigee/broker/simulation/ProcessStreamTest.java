@@ -62,6 +62,37 @@ class ProcessStreamTest extends StreamFixture
         assertEquals(Set.of(), host.processSessionIds);
     }
 
+    @Test
+    void shouldOpenNoFurtherSessionForSubscribersThatPollRarely()
+    {
+        host.subscribe().limit = 1_000;
+        host.subscribe().limit = 1_000;
+        host.member.intervalMs = 20;
+
+        flow(2_000, 4, this::keyed);
+
+        host.readers.forEach((reader) -> reader.assertReceived(sent));
+        assertTrue(host.ownMessages > sent.size());
+        assertEquals(Set.of(), host.processSessionIds);
+    }
+
+    @Test
+    void shouldFollowATopicThatIsRecreated()
+    {
+        IntStream.range(0, 2).forEach((_) -> host.subscribe((subscription) -> subscription.skipGaps(true)));
+        settle(Source.PROCESS_STREAM, host);
+        host.readers.forEach((reader) -> reader.handler = (_) -> {});
+
+        node.administer((admin) -> admin.deleteTopic(TOPIC));
+        node.administer((admin) -> admin.forceCreateTopic(TOPIC, QUEUES));
+        reopenPublisher();
+        flow(2_000, 8, this::keyed);
+        host.resetCounts();
+        flow(5, 8, this::keyed);
+
+        assertEquals(List.of(0, 0, 40), List.of(host.pulledMessages, host.ownMessages, host.processMessages));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldPassAStoppedSubscriberAndLetItRejoin(final boolean isFrozen)
@@ -105,8 +136,7 @@ class ProcessStreamTest extends StreamFixture
 
         node.kill();
         node.restart();
-        publisher = node.client.addPublisher(TOPIC, node.name, 0);
-        publisher.awaitConnected(TIMEOUT);
+        reopenPublisher();
         flow(2_000, 8, this::keyed);
 
         settle(Source.PROCESS_STREAM, host);

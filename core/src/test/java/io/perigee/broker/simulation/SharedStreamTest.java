@@ -162,6 +162,18 @@ class SharedStreamTest extends StreamFixture
     }
 
     @Test
+    void shouldNotWarnASubscriberThatPollsTooRarelyToJoin()
+    {
+        subscribe(1);
+        hosts[0].member.intervalMs = 20;
+
+        flow(5_000, 1, this::keyed);
+
+        assertAllReceived();
+        assertEquals(List.of(), warnings());
+    }
+
+    @Test
     void shouldSayWhyAHostCannotJoin()
     {
         groups.refuse("10.0.1.3", true);

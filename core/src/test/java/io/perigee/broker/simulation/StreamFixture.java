@@ -101,6 +101,13 @@ abstract class StreamFixture extends PassFixture
         }
     }
 
+    /** The former one has not seen a change of the topic or the broker yet. */
+    void reopenPublisher()
+    {
+        publisher = node.client.addPublisher(TOPIC, node.name, 0);
+        publisher.awaitConnected(TIMEOUT);
+    }
+
     /** Let Ann do only this, such as {@code read:orders}. */
     void allow(final String rules, final Quotas quotas)
     {

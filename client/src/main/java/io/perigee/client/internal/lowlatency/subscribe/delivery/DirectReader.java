@@ -264,9 +264,14 @@ public final class DirectReader
             (delivery.takesMessages() || 0 == delivery.invoker().delivered()));
     }
 
+    private boolean mayLeaveOwnStream()
+    {
+        return rareNs <= 0 || window.isAskedFor();
+    }
+
     private void chooseSource()
     {
-        if (0 == pulls.size() || rareNs > 0 && !window.isAskedFor() || !pulls.isReading())
+        if (0 == pulls.size() || !mayLeaveOwnStream() || !pulls.isReading())
         {
             return;
         }
@@ -361,7 +366,10 @@ public final class DirectReader
         if (OWN_STREAM == source && !blocks.isInBlock() && blocks.block().add(part))
         {
             blocks.begin();
-            common.onOwnBlock(BlockLayout.lagBytes(blocks.block().buffer()), nowNs);
+            if (mayLeaveOwnStream())
+            {
+                common.onOwnBlock(BlockLayout.lagBytes(blocks.block().buffer()), nowNs);
+            }
         }
         final Result result = OWN_STREAM == source && blocks.isInBlock() ? blocks.read(Long.MAX_VALUE) : null;
         if (Result.PAUSED == result)
