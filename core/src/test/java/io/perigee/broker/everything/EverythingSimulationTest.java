@@ -11,6 +11,7 @@ import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.sim.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
@@ -121,6 +122,17 @@ class EverythingSimulationTest
         run.run();
 
         assertEquals(Set.of(), missing);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LATE_STREAM", "PROCESS_STREAM", "CLASSIC_STREAM", "SHARED_STREAM"})
+    void shouldCarryMessagesInEachLogStream(final Feature feature)
+    {
+        final EverythingRun run = new EverythingRun(Plan.draw(1, Plan.parse("RAFT,CRASH," + feature), true), null);
+
+        run.run();
+
+        assertTrue(run.pairs().contains(Coverage.pair(feature, FaultKind.CRASH)), run.pairs()::toString);
     }
 
     @Test
