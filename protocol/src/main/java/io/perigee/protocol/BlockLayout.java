@@ -16,6 +16,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   24  changePosition  i64  end of the newest record in the log that may have ended a pull
  *   32  records and excerpts, each with its position in place of the durable mark
  * </pre>
+ * A padding record is the <i>stub</i> of a message that is too long for a block.
  */
 public final class BlockLayout
 {

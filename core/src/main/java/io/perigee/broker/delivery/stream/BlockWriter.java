@@ -27,9 +27,9 @@ import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
  * <li>A record without a wanted message is dropped again. So is each record that is no message of a queue.
  * <li>A batch record with unwanted entries is replaced by excerpts, unless the reader may see all of it and it is
  *     shorter than they are.
+ * <li>A message that is longer than a block leaves only a stub, at which its readers return the pull of its queue.
  * </ol>
- * A stream is <i>stuck</i> at a record that is damaged, removed, or longer than a block. Pulls deal with those. Owned
- * by the delivery agent.
+ * A stream is <i>stuck</i> at a record that is damaged or removed. Pulls deal with those. Owned by the delivery agent.
  */
 public final class BlockWriter
 {
@@ -101,7 +101,7 @@ public final class BlockWriter
         final long limit = Math.min(endPosition, firstPosition + MAX_SCAN_LENGTH);
         stream = next;
         length = BlockLayout.HEADER_LENGTH;
-        maxLength = (int)Math.min(BlockLayout.MAX_LENGTH, length + credit);
+        maxLength = length + (int)Math.min(BlockLayout.MAX_LENGTH - length, credit);
         isStuck = false;
 
         boolean hasRoom = true;
@@ -153,11 +153,12 @@ public final class BlockWriter
             return onStuck();
         }
         final int recordLength = RecordLayout.length(block, length);
-        final int type = RecordLayout.type(block, length);
-        final boolean mayBeWanted = RecordType.isBatch(type) || RecordType.MESSAGE == type &&
-            stream.filter.hasQueue(RecordLayout.topicId(block, length), RecordLayout.queueId(block, length));
-        final boolean fits = recordLength <= BlockLayout.MAX_LENGTH - length;
-        final boolean isCopied = mayBeWanted && fits && reader.copy(position, recordLength, block, length);
+        final boolean isBatch = RecordType.isBatch(RecordLayout.type(block, length));
+        final boolean mayBeWanted = isBatch ? !isKnownToBeUnwanted(position) : isWantedMessage();
+        final boolean isTooLong = recordLength > BlockLayout.MAX_LENGTH - BlockLayout.HEADER_LENGTH;
+        final int copyLength = isTooLong ? RecordLayout.HEADER_LENGTH : recordLength;
+        final boolean isCopied = mayBeWanted && copyLength <= BlockLayout.MAX_LENGTH - length &&
+            reader.copy(position, copyLength, block, length);
         if (isHot && position < hotPosition())
         {
             // The copy may have come from the segment, without verification.
@@ -168,10 +169,14 @@ public final class BlockWriter
             return onStuck();
         }
 
-        if (mayBeWanted && (!RecordType.isBatch(type) || isWhole(position, recordLength)))
+        if (mayBeWanted && (!isBatch || isWhole(position, recordLength)))
         {
+            if (isTooLong)
+            {
+                makeStub();
+            }
             block.putLong(length + RecordLayout.DELIVERED_POSITION_OFFSET, position, ByteOrder.LITTLE_ENDIAN);
-            length += recordLength;
+            length += copyLength;
         }
         else if (mayBeWanted && !addExcerpts(position, recordLength))
         {
@@ -180,6 +185,29 @@ public final class BlockWriter
         stream.recordPosition = RecordLayout.nextPosition(position + recordLength, segmentLength);
         stream.distance = 0;
         return true;
+    }
+
+    private boolean isWantedMessage()
+    {
+        return RecordType.MESSAGE == RecordLayout.type(block, length) &&
+            stream.filter.hasQueue(RecordLayout.topicId(block, length), RecordLayout.queueId(block, length));
+    }
+
+    private boolean isKnownToBeUnwanted(final long position)
+    {
+        final int slot = Hashing.hash(position, KNOWN_BATCHES - 1);
+        return position == knownPositions[slot] && MIXED != knownTopics[slot] &&
+            !stream.filter.hasTopic(knownTopics[slot]);
+    }
+
+    /** Turn the header at the end of the block into an empty record, which still names its queue and offset. */
+    private void makeStub()
+    {
+        block.putInt(length + RecordLayout.LENGTH_OFFSET, RecordLayout.HEADER_LENGTH, ByteOrder.LITTLE_ENDIAN);
+        block.putByte(length + RecordLayout.TYPE_OFFSET, (byte)RecordType.PADDING);
+        block.putByte(length + RecordLayout.FLAGS_OFFSET, (byte)0);
+        block.putShort(length + RecordLayout.KEYS_LENGTH_OFFSET, (short)0);
+        block.putShort(length + RecordLayout.PROPERTIES_LENGTH_OFFSET, (short)0);
     }
 
     /** It counts only at the start of a block. */

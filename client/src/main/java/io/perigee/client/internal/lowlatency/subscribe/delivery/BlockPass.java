@@ -2,8 +2,8 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import io.perigee.client.internal.lowlatency.subscribe.delivery.PassRecords.Result;
 import io.perigee.client.internal.lowlatency.subscribe.stream.Block;
-import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.BlockLayout;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -13,7 +13,6 @@ final class BlockPass
 {
     private static final int NO_BLOCK = 0;
 
-    private final QueueStream delivery;
     private final PassRecords records;
     /** Null before the first block. */
     private Block block;
@@ -21,9 +20,8 @@ final class BlockPass
     /** The pulls have had all their messages before this position. */
     private long position;
 
-    BlockPass(final QueueStream delivery, final PassRecords records)
+    BlockPass(final PassRecords records)
     {
-        this.delivery = delivery;
         this.records = records;
     }
 
@@ -101,11 +99,10 @@ final class BlockPass
 
     private Result onRecord(final UnsafeBuffer buffer, final int length)
     {
-        // The pull refuses a message above the client's limit.
-        if (length > BatchLayout.MAX_LENGTH && length > delivery.maxRecordLength() &&
-            records.isWanted(buffer, recordOffset))
+        final boolean isBatch = RecordType.isBatch(RecordLayout.type(buffer, recordOffset));
+        if (!isBatch && !records.takes(buffer, recordOffset, length))
         {
-            records.giveBack(buffer, recordOffset);
+            return Result.DONE;
         }
         return records.onRecord(buffer, recordOffset, length, RecordLayout.deliveredPosition(buffer, recordOffset));
     }

@@ -3,6 +3,7 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -82,16 +83,18 @@ final class PassRecords
         }
     }
 
-    /** Whether a record of its own holds a message that a queue has not had yet. */
-    boolean isWanted(final DirectBuffer buffer, final int record)
+    /** Whether a record of its own is to be handed out. If only its pull can bring it, that is returned. */
+    boolean takes(final DirectBuffer buffer, final int record, final int length)
     {
-        return null != reader(buffer, record);
-    }
-
-    /** Return the pull of such a record. */
-    void giveBack(final DirectBuffer buffer, final int record)
-    {
-        pulls.giveBack(reader(buffer, record));
+        final QueueSubscription queue = reader(buffer, record);
+        // As in a pull, the limit applies to records that need a buffer of their own.
+        final boolean isForPull = RecordType.PADDING == RecordLayout.type(buffer, record) ||
+            length > BatchLayout.MAX_LENGTH && length > delivery.maxRecordLength();
+        if (null != queue && isForPull)
+        {
+            pulls.giveBack(queue);
+        }
+        return null != queue && !isForPull;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
 import io.perigee.client.internal.lowlatency.subscribe.delivery.PassRecords.Result;
-import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import org.agrona.concurrent.NanoClock;
@@ -103,14 +102,8 @@ final class WindowPass
     private Result onMessage(final WindowReader reader, final int header, final int length)
     {
         final UnsafeBuffer buffer = reader.buffer();
-        if (!records.isWanted(buffer, header))
+        if (!records.takes(buffer, header, length))
         {
-            return Result.DONE;
-        }
-        // As in a pull, the limit applies to records that need a buffer of their own.
-        if (length > BatchLayout.MAX_LENGTH && length > delivery.maxRecordLength())
-        {
-            records.giveBack(buffer, header);
             return Result.DONE;
         }
         final int record = reader.whole(header, length);
