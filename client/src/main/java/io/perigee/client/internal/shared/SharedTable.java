@@ -35,6 +35,13 @@ public final class SharedTable<T>
         return value;
     }
 
+    /** Let the next user of its key open a new object. The present users still release this one. */
+    public synchronized void retire(final T value)
+    {
+        byKey.values().remove(value);
+        values = List.copyOf(byKey.values());
+    }
+
     /** Returns true if no user is left. */
     public synchronized boolean release(final T value)
     {
@@ -42,8 +49,7 @@ public final class SharedTable<T>
         {
             return false;
         }
-        byKey.values().remove(value);
-        values = List.copyOf(byKey.values());
+        retire(value);
         return true;
     }
 

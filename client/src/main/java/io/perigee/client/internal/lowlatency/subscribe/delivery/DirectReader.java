@@ -51,7 +51,7 @@ import static io.perigee.protocol.PassFrames.Source.WINDOW;
  * The first three changes go by position, and the pulls notice nothing. The last one returns all pulls, and the broker
  * hands them over again, so it never has to trust a position of a client.
  * <p>
- * Only the own stream waits for its reader. So a subscriber that <i>polls rarely</i> does not leave it.
+ * The window is overwritten by the records of all topics, so a subscriber that <i>polls rarely</i> does not move there.
  */
 public final class DirectReader
 {
@@ -125,7 +125,7 @@ public final class DirectReader
         this.common = new CommonReader(context, session, topics, pulls.creditBytes());
         this.records = new PassRecords(delivery, topics);
         this.windowPass = new WindowPass(delivery, records, context.nanoClock());
-        this.blocks = new BlockPass(delivery, records);
+        this.blocks = new BlockPass(records);
     }
 
     public DirectReadState state()
@@ -266,12 +266,12 @@ public final class DirectReader
 
     private void chooseSource()
     {
-        if (0 == pulls.size() || rareNs > 0 && !window.isAskedFor() || !pulls.isReading())
+        if (0 == pulls.size() || !pulls.isReading())
         {
             return;
         }
         final long position = blocks.position();
-        if (null != window.reader() && window.reader().isNearEnd(position))
+        if (null != window.reader() && (0 == rareNs || window.isAskedFor()) && window.reader().isNearEnd(position))
         {
             transition(WINDOW, position);
         }

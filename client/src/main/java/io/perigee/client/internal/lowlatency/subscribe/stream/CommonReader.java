@@ -137,6 +137,11 @@ public final class CommonReader
             {
                 return false;
             }
+            if (stream.isOver())
+            {
+                // A subscriber that is stuck in its handler would otherwise keep it in the table.
+                context.streamSharing().streams().retire(stream);
+            }
             detach();
             pause(nowNs);
         }
