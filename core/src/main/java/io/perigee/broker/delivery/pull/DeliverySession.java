@@ -55,7 +55,7 @@ public final class DeliverySession extends Session
         return 0 == endingCount;
     }
 
-    /** Check the right to a watch list, which costs time for each message of its topic. Audits a refusal. */
+    /** Check the right to a watch list or stream, which costs time for each message of a topic. Audits a refusal. */
     public ErrorCode admitWatch(final int topicId)
     {
         final String topic = topics.nameOf(topicId);

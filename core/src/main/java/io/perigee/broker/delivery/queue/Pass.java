@@ -66,6 +66,9 @@ final class Pass implements PullSource
     int markIndex;
     long nextMarkNs;
     long nextSampleNs;
+    /** The last review in which the pass was worth its cost, and when a small share may next try the shared stream. */
+    long usefulNs;
+    long nextTrialNs;
 
     private final Passes passes;
     private State state = State.OFF;
@@ -78,6 +81,7 @@ final class Pass implements PullSource
         this.cursors = new PassCursors(passes.topics);
         this.nextMarkNs = nowNs;
         this.nextSampleNs = nowNs;
+        this.nextTrialNs = nowNs;
         this.pull = new PullSession(session, 0, Long.MAX_VALUE, 0);
         request.topics().forEach((row) -> topicIds.addInt(row.topicId()));
         this.stream = new LogStream(isOfProcess() ? topicIds::containsInt : cursors);
@@ -124,11 +128,14 @@ final class Pass implements PullSource
         }
     }
 
-    /** Whether the stream has a frame to send, or records to examine up to a position. */
+    /**
+     * Whether the stream has a frame to send, or records to examine up to a position. Those wait for the ends of pulls,
+     * because a whole record may hold their messages.
+     */
     boolean hasWork(final long endPosition)
     {
         return State.ENDING == state ||
-            State.STREAMING == state && (stream.hasRest() || stream.position() < endPosition);
+            State.STREAMING == state && (stream.hasRest() || stream.position() < endPosition && session.knowsAllEnds());
     }
 
     @Override
@@ -217,8 +224,7 @@ final class Pass implements PullSource
         {
             passes.publisher.budget().onBytes(writer.writeLive(stream, passes.endPosition(), credit));
         }
-        // A whole record may hold messages of a pull that has ended.
-        else if (session.knowsAllEnds() && isInMemory(nowNs))
+        else if (isInMemory(nowNs))
         {
             final int passedLength = writer.write(stream, pull.prefetch.end(), passes.endPosition(), credit);
             final long wantedLength = stream.restLength();

@@ -13,6 +13,7 @@ import io.perigee.broker.delivery.pull.Stretch;
 import io.perigee.broker.delivery.stream.BlockWriter;
 import io.perigee.broker.delivery.stream.SharedStream;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueue;
@@ -51,6 +52,9 @@ public final class Passes
     private static final long MAX_REJOIN_NS = 16 * MIN_REJOIN_NS;
     /** A pull that is further ahead of the stream stays by itself, so that it does not wait for a replay. */
     private static final int MAX_LEAD_LENGTH = 8 * 1024 * 1024;
+    /** A small share has its own stream only to join the shared one, because each such stream examines all records. */
+    private static final long TRIAL_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final long TRIAL_PAUSE_NS = 3 * TRIAL_NS;
     private static final long NO_POSITION = -1;
     private static final Source[] SOURCES = Source.values();
     private static final Window[] WINDOWS = Window.values();
@@ -166,7 +170,7 @@ public final class Passes
             // A pause of the log changes nothing, so the next burst is served as the last one was.
             for (int i = 0; i < passes.size() && messageCount > 0; i++)
             {
-                review(passes.get(i), messageCount);
+                review(passes.get(i), messageCount, nowNs);
             }
         }
     }
@@ -268,7 +272,8 @@ public final class Passes
             return false;
         }
         final boolean isShared = isShared(pass, cursor);
-        final boolean isDueIfLive = isShared || pass.share.isLarge() || hasAskedForWindow(pass);
+        final boolean isDueIfLive =
+            isShared && nowNs - pass.nextTrialNs >= 0 || pass.share.isLarge() || hasAskedForWindow(pass);
         final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
         final boolean isDue = NO_POSITION != position &&
             (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
@@ -281,6 +286,7 @@ public final class Passes
         if (pass.cursors.isEmpty())
         {
             pass.transition(Pass.State.OFF);
+            pass.usefulNs = nowNs;
         }
         if (Source.OWN_STREAM == pass.source && (pass.cursors.isEmpty() || position < pass.stream.position()))
         {
@@ -339,7 +345,12 @@ public final class Passes
         ErrorCode status = ErrorCode.OK;
         for (int i = 0; i < pass.topicIds.size() && ErrorCode.OK == status; i++)
         {
+            final TopicQueue queue = topics.queue(pass.topicIds.getInt(i), 0);
             status = pass.session.admitWatch(pass.topicIds.getInt(i));
+            if (ErrorCode.OK == status)
+            {
+                status = null == queue ? ErrorCode.TOPIC_NOT_FOUND : queue.readStatus();
+            }
         }
         return status;
     }
@@ -485,7 +496,7 @@ public final class Passes
         }
     }
 
-    private void review(final Pass pass, final long logMessageCount)
+    private void review(final Pass pass, final long logMessageCount, final long nowNs)
     {
         for (int i = 0; i < pass.cursors.size(); i++)
         {
@@ -493,9 +504,18 @@ public final class Passes
         }
         pass.share.review(largeShare.applyAsLong(logMessageCount));
         final boolean isLate = Pass.State.STREAMING == pass.state() && !pass.pull.hasCaughtUp;
-        if (!pass.cursors.isEmpty() && !isLate && pass.share.isSmall() && !hasAskedForWindow(pass) &&
-            !hasSharedTopic(pass))
+        if (pass.cursors.isEmpty() || isLate || !pass.share.isSmall() || hasAskedForWindow(pass) ||
+            Source.SHARED_STREAM == pass.source)
         {
+            pass.usefulNs = nowNs;
+        }
+        else if (!hasSharedTopic(pass))
+        {
+            pass.end();
+        }
+        else if (nowNs - pass.usefulNs >= TRIAL_NS)
+        {
+            pass.nextTrialNs = nowNs + TRIAL_PAUSE_NS;
             pass.end();
         }
     }

@@ -5,6 +5,7 @@ import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.BlockLayout;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SharedOfferEncoder;
 import io.perigee.protocol.access.Quotas;
@@ -59,7 +60,7 @@ public final class SharedStream implements StreamFilter
     public boolean hasTopic(final int topicId)
     {
         final Topic topic = null == sink ? null : topics.byId(topicId);
-        return null != topic && names.contains(topic.name());
+        return null != topic && names.contains(topic.name()) && ErrorCode.OK == topic.queue(0).readStatus();
     }
 
     /** Shared memory has the window, and the bytes of a user with a rate must be counted. */
