@@ -51,7 +51,7 @@ import static io.perigee.protocol.PassFrames.Source.WINDOW;
  * The first three changes go by position, and the pulls notice nothing. The last one returns all pulls, and the broker
  * hands them over again, so it never has to trust a position of a client.
  * <p>
- * The window is overwritten by the records of all topics, so a subscriber that <i>polls rarely</i> does not move there.
+ * Only the own stream waits for its reader. So a subscriber that <i>polls rarely</i> does not leave it.
  */
 public final class DirectReader
 {
@@ -264,14 +264,19 @@ public final class DirectReader
             (delivery.takesMessages() || 0 == delivery.invoker().delivered()));
     }
 
+    private boolean mayLeaveOwnStream()
+    {
+        return rareNs <= 0 || window.isAskedFor();
+    }
+
     private void chooseSource()
     {
-        if (0 == pulls.size() || !pulls.isReading())
+        if (0 == pulls.size() || !mayLeaveOwnStream() || !pulls.isReading())
         {
             return;
         }
         final long position = blocks.position();
-        if (null != window.reader() && (0 == rareNs || window.isAskedFor()) && window.reader().isNearEnd(position))
+        if (null != window.reader() && window.reader().isNearEnd(position))
         {
             transition(WINDOW, position);
         }
@@ -361,7 +366,10 @@ public final class DirectReader
         if (OWN_STREAM == source && !blocks.isInBlock() && blocks.block().add(part))
         {
             blocks.begin();
-            common.onOwnBlock(BlockLayout.lagBytes(blocks.block().buffer()), nowNs);
+            if (mayLeaveOwnStream())
+            {
+                common.onOwnBlock(BlockLayout.lagBytes(blocks.block().buffer()), nowNs);
+            }
         }
         final Result result = OWN_STREAM == source && blocks.isInBlock() ? blocks.read(Long.MAX_VALUE) : null;
         if (Result.PAUSED == result)
