@@ -8,6 +8,7 @@ import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassFrames.Source;
+import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.FrameAction;
@@ -186,6 +187,15 @@ class ProcessStreamTest extends StreamFixture
         assertEquals(ErrorCode.ACCESS_DENIED, request(topicId, otherId));
         assertEquals(ErrorCode.TOPIC_NOT_FOUND, request(topicId, 15));
         assertEquals(0, host.processMessages);
+    }
+
+    @Test
+    void shouldRefuseATopicThatIsNotReadable()
+    {
+        final int otherId = host.subscribe((subscription) -> subscription.topic(OTHER)).subscriber.topicId(OTHER);
+        node.administer((admin) -> admin.alterTopic(OTHER, QUEUES, QUEUES, Permission.WRITE));
+
+        assertEquals(ErrorCode.TOPIC_NOT_READABLE, request(otherId));
     }
 
     @Test

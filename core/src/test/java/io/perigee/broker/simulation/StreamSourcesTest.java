@@ -139,6 +139,26 @@ class StreamSourcesTest extends StreamFixture
 
     @ParameterizedTest
     @EnumSource
+    void shouldKeepTheOtherQueuesInTheirSourceAtALongRecord(final Source source)
+    {
+        final int length = BlockLayout.MAX_LENGTH + 1_000;
+        clientSettings = clientSettings.andThen((ctx) -> ctx.maxMessageLengthBytes(2 * length));
+        startBroker(source, (ctx) -> ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 2 * length)
+            .journal().set(JournalContext.SEGMENT_LENGTH, 1024 * 1024));
+        final Host host = new Host();
+        host.subscribe(source, identity());
+        settle(source, host);
+
+        flow(1, 1, (_) -> own(1, "x".repeat(length)));
+        flow(20, 8, (i) -> own(0, "m" + i));
+
+        assertTrue(host.readsOnly(source));
+        assertTrue(host.pulledMessages <= host.readers.size(), "pulled: " + host.pulledMessages);
+        host.readers.forEach((reader) -> reader.assertReceived(sent));
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void shouldDeliverNothingThatFollowsTheLossOfThePermission(final Source source)
     {
         startBroker(source);

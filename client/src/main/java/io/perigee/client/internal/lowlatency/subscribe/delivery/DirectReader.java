@@ -125,7 +125,7 @@ public final class DirectReader
         this.common = new CommonReader(context, session, topics, pulls.creditBytes());
         this.records = new PassRecords(delivery, topics);
         this.windowPass = new WindowPass(delivery, records, context.nanoClock());
-        this.blocks = new BlockPass(delivery, records);
+        this.blocks = new BlockPass(records);
     }
 
     public DirectReadState state()
