@@ -19,6 +19,7 @@ import io.perigee.protocol.access.Quotas;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.Reader;
 import java.lang.management.ManagementFactory;
@@ -280,6 +281,27 @@ class StreamSourcesTest extends StreamFixture
         assertTrue(host.blockBytes > 0 && host.blockBytes < QUEUES * creditBytes + 2_048, "sent " + host.blockBytes);
         host.readers.forEach((reader) -> reader.limit = 100);
         host.readers.forEach((reader) -> reader.assertReceived(sent));
+    }
+
+    /** The marks of a stream that is behind are rare. Each duration leaves the last one at another time. */
+    @ParameterizedTest
+    @ValueSource(ints = {600, 610, 620, 630, 640})
+    void shouldWakeAReaderThatHasJustMovedToTheWindow(final int durationMs)
+    {
+        startBroker(Source.WINDOW);
+        final Host host = new Host();
+        final Reader reader = host.subscribe(Source.WINDOW, (subscription) -> subscription.creditBytes(4_096));
+        reader.limit = 1_000;
+        host.member.intervalMs = 12;
+        flow(durationMs, 8, (i) -> own(i % QUEUES, i + "x".repeat(200)));
+        assertEquals(0, host.count(Source.WINDOW));
+        host.member.intervalMs = 0;
+        await(() -> host.readsOnly(Source.WINDOW) && sent.size() == reader.bodies.size());
+
+        reader.limit = 0;
+        flow(1, 1, this::keyed);
+
+        assertEquals(1, reader.lag());
     }
 
     @Test

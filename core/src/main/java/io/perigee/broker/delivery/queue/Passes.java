@@ -215,6 +215,8 @@ public final class Passes
         {
             pass.transition(Pass.State.OFF);
         }
+        // A reader of the window sleeps until a mark, so the long pause of another source must end.
+        pass.nextMarkNs = source == pass.source ? pass.nextMarkNs : nowNs;
         changeSource(pass, source);
         // Only a client in shared memory gets the window unasked.
         final Window wish = WINDOWS[request.window()];
