@@ -9,7 +9,6 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
-import io.perigee.testkit.Node;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;

@@ -9,7 +9,6 @@ import io.perigee.protocol.PassFrames.Source;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.sim.SimulatedGroups;
 import io.perigee.sim.server.SimulatedServer;
-import io.perigee.testkit.Node;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,6 @@ import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Quotas;
-import io.perigee.raft.Member;
 import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.SharedStreamSource;

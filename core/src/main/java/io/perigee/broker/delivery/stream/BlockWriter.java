@@ -304,7 +304,8 @@ public final class BlockWriter
         }
 
         final int messageLength = BatchLayout.expandedLength(batch, 0, entry);
-        if (messageLength > room || !BatchLayout.expand(batch, 0, entry, position + entry, block, length, messageLength))
+        if (messageLength > room ||
+            !BatchLayout.expand(batch, 0, entry, position + entry, block, length, messageLength))
         {
             onStuck();
             return 0;

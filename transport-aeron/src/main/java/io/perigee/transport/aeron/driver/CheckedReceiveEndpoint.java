@@ -287,8 +287,8 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     /**
-     * An answer says how long its probe can have waited in the socket, which is no queue of the network, and whether the
-     * sender may pad its datagrams.
+     * An answer says how long its probe can have waited in the socket, which is no queue of the network, and whether
+     * the sender may pad its datagrams.
      */
     @Override
     public final void sendRttMeasurement(
