@@ -244,6 +244,7 @@ public final class ClientContext extends Settings<ClientContext>
         return monitor;
     }
 
+    /** The scope in which the subscribers of this client share log streams. */
     @Internal
     public synchronized StreamSharing streamSharing()
     {

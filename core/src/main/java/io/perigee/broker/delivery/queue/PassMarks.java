@@ -88,12 +88,9 @@ final class PassMarks
     {
         final PassCursors cursors = pass.cursors;
         final boolean needsEnds = Source.OWN_STREAM != pass.source || isBehind(pass);
-        if (needsEnds && change != pass.markedChange && pass.session.knowsAllEnds() && !pass.isOfProcess() &&
-            pass.session.tryClaim(HEADER_LENGTH))
+        if (needsEnds && change != pass.markedChange)
         {
-            pass.markedChange = change;
-            begin(pass, PassFrames.NO_POSITION, 0).endsCount(0);
-            pass.session.link().commit();
+            confirm(pass, change);
         }
         pass.unmarkedCount = hasLogGrown ? Integer.MAX_VALUE : pass.unmarkedCount;
         if (0 == pass.unmarkedCount || nowNs - pass.nextMarkNs < 0 || !needsEnds || cursors.isEmpty())
@@ -120,6 +117,17 @@ final class PassMarks
         final long intervalNs = Source.WINDOW == pass.source ? WINDOW_INTERVAL_NS : INTERVAL_NS;
         pass.nextMarkNs = 0 == rowCount && cursors.size() <= MAX_ROWS ? nowNs : nowNs + intervalNs;
         Arrays.fill(rows, 0, rowCount, null);
+    }
+
+    /** The ends of the pulls that the change has ended must come first. */
+    private void confirm(final Pass pass, final long change)
+    {
+        if (pass.session.knowsAllEnds() && !pass.isOfProcess() && pass.session.tryClaim(HEADER_LENGTH))
+        {
+            pass.markedChange = change;
+            begin(pass, PassFrames.NO_POSITION, 0).endsCount(0);
+            pass.session.link().commit();
+        }
     }
 
     private static boolean isBehind(final Pass pass)

@@ -274,13 +274,10 @@ public final class Passes
             return false;
         }
         final boolean isShared = isShared(pass, cursor);
-        final boolean isDueIfLive =
-            isShared && nowNs - pass.nextTrialNs >= 0 || pass.share.isLarge() || hasAskedForWindow(pass);
-        final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
-        final boolean isDue = NO_POSITION != position &&
-            (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
+        final long position = duePosition(pass, cursor, isShared && nowNs - pass.nextTrialNs >= 0, nowNs);
         // The client keeps what it is told here, also if its session is admitted to the shared stream only later.
-        if (!isDue || !hasPlace(pass, position, isShared) || !marks.trySendStart(cursor, position, isInShared(cursor)))
+        if (NO_POSITION == position || !hasPlace(pass, position, isShared) ||
+            !marks.trySendStart(cursor, position, isInShared(cursor)))
         {
             return false;
         }
@@ -379,6 +376,16 @@ public final class Passes
         final boolean isRested = QueueCursor.NEVER == cursor.joinedNs || nowNs - cursor.joinedNs >= cursor.rejoinNs;
         return (cursor.wantsAll && isRested || hasAskedForWindow(pass)) && !pass.isOfProcess() &&
             !pass.cursors.hasQueue(cursor.queue.topicId(), cursor.queue.queueId());
+    }
+
+    /** Where a pull would join; {@link #NO_POSITION} if it is better served by itself. */
+    private long duePosition(final Pass pass, final QueueCursor cursor, final boolean triesShared, final long nowNs)
+    {
+        final boolean isDueIfLive = triesShared || pass.share.isLarge() || hasAskedForWindow(pass);
+        final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
+        final boolean isDue = NO_POSITION != position &&
+            (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
+        return isDue ? position : NO_POSITION;
     }
 
     /** Whether the source of the pass can have the messages of a further pull from a position on. */

@@ -35,6 +35,7 @@ public final class BlockWriter
 {
     /** Bytes of the log that are examined for one block, unless a single record is longer. */
     private static final int MAX_SCAN_LENGTH = 2 * BlockLayout.MAX_LENGTH;
+    private static final int MAX_RECORD_LENGTH = BlockLayout.MAX_LENGTH - BlockLayout.HEADER_LENGTH;
     private static final int MAX_LIVE_LAG = 16 * 1024 * 1024;
     private static final int KNOWN_BATCHES = 1024;
     private static final int MIXED = -1;
@@ -147,44 +148,60 @@ public final class BlockWriter
     private boolean addRecord(final long position)
     {
         final boolean isHot = position >= hotPosition();
-        if (!isHot && reader.verifiedAt(position) <= 0 ||
-            !reader.copy(position, RecordLayout.HEADER_LENGTH, block, length))
+        if (!reader.copy(position, RecordLayout.HEADER_LENGTH, block, length))
         {
             return onStuck();
         }
         final int recordLength = RecordLayout.length(block, length);
-        final boolean isBatch = RecordType.isBatch(RecordLayout.type(block, length));
-        final boolean mayBeWanted = isBatch ? !isKnownToBeUnwanted(position) : isWantedMessage();
-        final boolean isTooLong = recordLength > BlockLayout.MAX_LENGTH - BlockLayout.HEADER_LENGTH;
-        final int copyLength = isTooLong ? RecordLayout.HEADER_LENGTH : recordLength;
-        final boolean isCopied = mayBeWanted && copyLength <= BlockLayout.MAX_LENGTH - length &&
-            reader.copy(position, copyLength, block, length);
+        final int copyLength = recordLength > MAX_RECORD_LENGTH ? RecordLayout.HEADER_LENGTH : recordLength;
+        if (copyLength > BlockLayout.MAX_LENGTH - length)
+        {
+            return false;
+        }
+        if (!isHot && reader.verifiedAt(position) <= 0)
+        {
+            return onStuck();
+        }
+
+        final boolean mayBeWanted = isBatch() ? !isKnownToBeUnwanted(position) : isWantedMessage();
+        final boolean isMissing = mayBeWanted && !reader.copy(position, copyLength, block, length);
         if (isHot && position < hotPosition())
         {
             // The copy may have come from the segment, without verification.
             return false;
         }
-        if (mayBeWanted && !isCopied)
+        if (isMissing)
         {
             return onStuck();
         }
-
-        if (mayBeWanted && (!isBatch || isWhole(position, recordLength)))
-        {
-            if (isTooLong)
-            {
-                makeStub();
-            }
-            block.putLong(length + RecordLayout.DELIVERED_POSITION_OFFSET, position, ByteOrder.LITTLE_ENDIAN);
-            length += copyLength;
-        }
-        else if (mayBeWanted && !addExcerpts(position, recordLength))
+        if (mayBeWanted && !keep(position, recordLength))
         {
             return false;
         }
         stream.recordPosition = RecordLayout.nextPosition(position + recordLength, segmentLength);
         stream.distance = 0;
         return true;
+    }
+
+    /** Keep the record at the end of the block, its stub or its excerpts. Returns whether all had room. */
+    private boolean keep(final long position, final int recordLength)
+    {
+        if (isBatch() && !isWhole(position, recordLength))
+        {
+            return addExcerpts(position, recordLength);
+        }
+        if (recordLength > MAX_RECORD_LENGTH)
+        {
+            makeStub();
+        }
+        block.putLong(length + RecordLayout.DELIVERED_POSITION_OFFSET, position, ByteOrder.LITTLE_ENDIAN);
+        length += RecordLayout.length(block, length);
+        return true;
+    }
+
+    private boolean isBatch()
+    {
+        return RecordType.isBatch(RecordLayout.type(block, length));
     }
 
     private boolean isWantedMessage()
@@ -232,7 +249,8 @@ public final class BlockWriter
 
         int excerptsLength = 0;
         boolean wasWanted = false;
-        for (int entry = length + FIRST_ENTRY_OFFSET; entry < length + recordLength; )
+        int entry = length + FIRST_ENTRY_OFFSET;
+        while (entry < length + recordLength)
         {
             if (!stream.filter.hasTopic(BatchLayout.topicId(block, length, entry)))
             {

@@ -34,7 +34,7 @@ final class ProcessStream extends CommonStream implements SessionFrameHandler
     private long receivedBytes;
     private long creditLimitBytes;
 
-    /** A position means something only in one log, and the broker's changes only in one term. */
+    // A position means something only in one log, and the broker's changes only in one term.
     record Key(BrokerAddress address, String brokerName, long logId, long term, List<Integer> topicIds)
     {
     }

@@ -20,7 +20,7 @@ final class SharedStreamReceiver extends CommonStream implements FrameHandler
     private final SharedStreamSource source;
     private long lastSequence;
 
-    /** @param streamKey stands in the frames in place of a session id. */
+    // The stream key stands in the frames in place of a session id.
     record Key(BrokerAddress address, String channel, long streamKey)
     {
     }
