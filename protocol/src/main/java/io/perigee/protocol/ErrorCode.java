@@ -304,8 +304,8 @@ public enum ErrorCode
         "Check that the broker runs, and the network to it. An outage or a new NAT mapping ends a session, and the " +
         "client connects again."),
     SHARED_STREAM_SILENT(2081, "the shared stream of the broker does not reach this host",
-        "No message is lost: the subscriber reads a stream of its own, and joins when datagrams arrive. Check the " +
-        "firewall and the multicast routing with perigee doctor, or let the broker use MDC."),
+        "No message is lost, because the broker sends this host a further stream. Check the firewall and the " +
+        "network with perigee doctor."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

@@ -172,6 +172,25 @@ class SharedStreamTest extends StreamFixture
         assertEquals(List.of(), warnings());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldUseTheStreamOfTheProcessWhileTheSharedOneFails(final boolean isSilent)
+    {
+        subscribe(1);
+        hosts[0].subscribe();
+        settle(Source.SHARED_STREAM, hosts);
+
+        groups.drop(hosts[0].member.address, isSilent);
+        groups.loss(isSilent ? 0 : 0.05);
+        settle(Source.PROCESS_STREAM, hosts);
+        assertTrue(warnings().toString().contains("PG-2081"), warnings::toString);
+
+        groups.heal();
+        flow(30_000, 1, this::keyed);
+        settle(Source.SHARED_STREAM, hosts);
+        assertAllReceived();
+    }
+
     @Test
     void shouldSayWhyAHostCannotJoin()
     {

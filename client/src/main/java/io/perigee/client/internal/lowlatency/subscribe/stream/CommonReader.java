@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /**
  * One subscriber's place in a {@link CommonStream}. It <i>attaches</i> to the shared stream if the broker offers that,
  * and otherwise to the stream of its process. It <i>joins</i> when the ring has its position. After it has left, it
- * joins again after a pause, which doubles while it has to leave again soon. Belongs to the thread of the subscriber.
+ * joins again after a pause, which doubles while it has to leave again soon.
+ * If the shared stream fails the subscribers of a process, they use the stream of the process for a while. Belongs to
+ * the thread of the subscriber.
  */
 public final class CommonReader
 {
@@ -39,6 +41,9 @@ public final class CommonReader
     private static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
     /** A shared stream that has brought nothing during so many pauses with own blocks is reported. */
     private static final int SILENT_PAUSES = 30;
+    /** A subscriber that has left the shared stream so often that it pauses this long, gets too little of it. */
+    private static final long FAILING_PAUSE_NS = 16 * MIN_PAUSE_NS;
+    private static final long FALLBACK_NS = TimeUnit.SECONDS.toNanos(30);
     /** A subscriber attaches when it is at most so far behind. */
     private static final int MAX_LAG = 16 * 1024 * 1024;
     /** Of one poll in which the subscriber has not joined. */
@@ -64,6 +69,10 @@ public final class CommonReader
     private long nextReviewNs;
     private long reviewedHead;
     private int silentCount;
+    private boolean isReported;
+    /** Whether the offer is set aside, and until when. */
+    private boolean isInFallback;
+    private long fallbackEndNs;
 
     /** @param creditBytes for each queue. */
     public CommonReader(
@@ -96,12 +105,14 @@ public final class CommonReader
     {
         detach();
         offer = null;
+        isReported = false;
+        isInFallback = false;
     }
 
     /** What the subscriber reads once it has joined. */
     public Source source()
     {
-        return null == offer ? Source.PROCESS_STREAM : Source.SHARED_STREAM;
+        return null == offer || isInFallback ? Source.PROCESS_STREAM : Source.SHARED_STREAM;
     }
 
     public boolean carries(final QueueSubscription queue)
@@ -122,16 +133,23 @@ public final class CommonReader
         {
             attach();
         }
-        else if (null != stream && null != offer)
+        else if (null != stream && Source.SHARED_STREAM == source())
         {
-            reportSilence(lagBytes);
+            review(lagBytes, nowNs);
         }
     }
 
     /** Keep the stream alive, or give it up. Returns false if the subscriber must leave first. */
     public boolean keepAlive(final long nowNs)
     {
-        if (null != stream && (stream.isOver() || nowNs - usedNs >= UNUSED_NS))
+        final boolean isOfferDue = isInFallback && nowNs - fallbackEndNs >= 0;
+        if (isOfferDue && !isJoined)
+        {
+            detach();
+            isInFallback = false;
+            pauseNs = 0;
+        }
+        else if (null != stream && (isOfferDue || stream.isOver() || nowNs - usedNs >= UNUSED_NS))
         {
             if (isJoined)
             {
@@ -267,7 +285,7 @@ public final class CommonReader
     private void attach()
     {
         final SharedTable<AutoCloseable> streams = context.streamSharing().streams();
-        if (null != offer)
+        if (Source.SHARED_STREAM == source())
         {
             stream = (CommonStream)streams.acquire(offer, () -> new SharedStreamReceiver(context, offer));
         }
@@ -283,7 +301,7 @@ public final class CommonReader
         }
         if (null != stream)
         {
-            stream.readerCount.incrementAndGet();
+            stream.onAttached();
             silentCount = 0;
         }
     }
@@ -296,7 +314,6 @@ public final class CommonReader
         }
         if (null != stream)
         {
-            stream.readerCount.decrementAndGet();
             if (context.streamSharing().streams().release(stream))
             {
                 CloseHelper.close(stream);
@@ -329,14 +346,29 @@ public final class CommonReader
     }
 
     /** A stream that is ahead of the subscriber is not polled, and so not silent. */
-    private void reportSilence(final int lagBytes)
+    private void review(final int lagBytes, final long nowNs)
     {
-        silentCount = reviewedHead == head() && lagBytes < BlockLayout.MAX_LENGTH ? silentCount + 1 : 0;
+        final boolean isCurrent = lagBytes < BlockLayout.MAX_LENGTH;
+        silentCount = reviewedHead == head() && isCurrent ? silentCount + 1 : 0;
         reviewedHead = head();
-        if (SILENT_PAUSES == silentCount && carriesAny())
+        final boolean isSilent = silentCount >= SILENT_PAUSES;
+        if (!isSilent && (pauseNs < FAILING_PAUSE_NS || !isCurrent) || !carriesAny())
         {
-            FaultReporter.of(context, "subscriber at " + broker.name())
-                .log(ErrorCode.SHARED_STREAM_SILENT, stream.explanation());
+            return;
+        }
+        if (!isReported)
+        {
+            isReported = true;
+            FaultReporter.of(context, "subscriber of '" + topics.topics()[0].name() + "' at " + broker.name())
+                .log(ErrorCode.SHARED_STREAM_SILENT, isSilent ? stream.explanation() : "its datagrams are often lost");
+        }
+        if (stream.isWantedByMany() && hasWholeTopic())
+        {
+            detach();
+            isInFallback = true;
+            fallbackEndNs = nowNs + FALLBACK_NS;
+            pauseNs = 0;
+            nextJoinNs = nowNs;
         }
     }
 }

@@ -27,8 +27,8 @@ public abstract class CommonStream implements AutoCloseable
     private static final long UPKEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     final ClientTransport transport;
-    final AtomicInteger readerCount = new AtomicInteger();
 
+    private final AtomicInteger attachCount = new AtomicInteger();
     private final AtomicBoolean isTaken = new AtomicBoolean();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final BlockPartDecoder partDecoder = new BlockPartDecoder();
@@ -57,6 +57,17 @@ public abstract class CommonStream implements AutoCloseable
 
     /** In a turn: pass frames to {@link #onPart} if a block is wanted, and keep the source alive in any case. */
     abstract void receive(boolean isWanted, long nowNs);
+
+    final void onAttached()
+    {
+        attachCount.incrementAndGet();
+    }
+
+    /** Whether a second subscriber has attached since it was opened. */
+    final boolean isWantedByMany()
+    {
+        return attachCount.get() > 1;
+    }
 
     /** Null before the first part. */
     final BlockRing ring()

@@ -22,8 +22,6 @@ import java.util.List;
  */
 final class ProcessStream extends CommonStream implements SessionFrameHandler
 {
-    private static final int MIN_READERS = 2;
-
     private final Key key;
     private final int[] topicIds;
     private final long creditBytes;
@@ -89,7 +87,7 @@ final class ProcessStream extends CommonStream implements SessionFrameHandler
     @Override
     void receive(final boolean isBlockWanted, final long nowNs)
     {
-        if (!isStarted && readerCount.get() >= MIN_READERS)
+        if (!isStarted && isWantedByMany())
         {
             isStarted = true;
             session.connect(key.address, key.brokerName, nowNs);

@@ -65,7 +65,7 @@ final class SharedStreamReceiver extends CommonStream implements FrameHandler
     String explanation()
     {
         return null == source || source.explanation().isEmpty() ?
-            "nothing arrives from " + key.channel : source.explanation();
+            "nothing arrives from " + key.channel.split("/")[0] : source.explanation();
     }
 
     @Override
