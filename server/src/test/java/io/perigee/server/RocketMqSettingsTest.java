@@ -26,7 +26,7 @@ class RocketMqSettingsTest
     private static final String PERIGEE_ONLY = String.join("|",
         "(client|gateway|driver|transport)\\..*", "cores", "security.mode", "raft.election.timeout",
         "broker.(idle.strategy|slow.client.timeout|checkpoint.length|large.messages|trace.interval|admin.token)",
-        "broker.(slave.absence|cores|warm.up)", "(broker|nameserver).max.*", "nameserver.revoked",
+        "broker.(slave.absence|cores|warm.up|shared\\..*)", "(broker|nameserver).max.*", "nameserver.revoked",
         "journal.(retention.length|disk.reserve|scrub.interval|accept.loss.from|direct.io)");
 
     @TempDir

@@ -45,7 +45,7 @@ final class ScratchLoad implements AutoCloseable
     private final Publisher idempotent;
     /** Gets a pass through the log. */
     private final Subscriber subscriber;
-    /** Keeps its pull. */
+    /** Keeps its pull, because its queue gets a small share. */
     private final Subscriber puller;
     private long received;
     private final MessageHandler handler = (record) -> received++;
@@ -64,7 +64,7 @@ final class ScratchLoad implements AutoCloseable
         idempotent = client.addIdempotentPublisher(ScratchServers.TOPIC, "", 0);
         subscriber = client.addSubscriber(new Subscription().topic(ScratchServers.TOPIC).allQueues().fromLatest());
         puller = client.addSubscriber(
-            new Subscription().directRead(false).topic(ScratchServers.TOPIC).queue(0).fromLatest());
+            new Subscription().directRead(false).topic(ScratchServers.TOPIC).queue(1).fromLatest());
     }
 
     /** Returns how many messages have arrived. */
@@ -106,7 +106,7 @@ final class ScratchLoad implements AutoCloseable
     private long offer(final Publisher publisher, final int number)
     {
         return plain == publisher ? publisher.offer(body, 0, LENGTH) : publisher.offer(message.clear()
-            .queueId(number % ScratchServers.QUEUES).tagHash(number / 2).keys(KEY, 0, KEY.capacity())
+            .queueId((number + 1) % ScratchServers.QUEUES).tagHash(number / 2).keys(KEY, 0, KEY.capacity())
             .property("number", "any").body(body, 0, LENGTH + number % LENGTH));
     }
 

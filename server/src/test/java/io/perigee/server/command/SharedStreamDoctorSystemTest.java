@@ -1,5 +1,6 @@
 package io.perigee.server.command;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
@@ -38,6 +39,7 @@ class SharedStreamDoctorSystemTest
         try (PerigeeServer server = Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, directory.resolve("broker"))
             .set(PerigeeServerContext.PORT, 0)
+            .set(BrokerContext.SHARED_TOPICS, "prices")
             .set(SHARED_STREAM, stream)))
         {
             final String out =
