@@ -206,6 +206,7 @@ public final class ClientContext extends Settings<ClientContext>
             transport = transportLauncher.get();
             ownsTransport = true;
         }
+        streamSharing = StreamSharing.of(transport);
 
         return this;
     }
@@ -246,9 +247,8 @@ public final class ClientContext extends Settings<ClientContext>
 
     /** The scope in which the subscribers of this client share log streams. */
     @Internal
-    public synchronized StreamSharing streamSharing()
+    public StreamSharing streamSharing()
     {
-        streamSharing = null == streamSharing ? StreamSharing.of(transport()) : streamSharing;
         return streamSharing;
     }
 
