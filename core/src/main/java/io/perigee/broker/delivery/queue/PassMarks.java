@@ -86,18 +86,21 @@ final class PassMarks
      */
     void sendEnds(final Pass pass, final boolean hasLogGrown, final long change, final long nowNs)
     {
-        final PassCursors cursors = pass.cursors;
         final boolean needsEnds = Source.OWN_STREAM != pass.source || isBehind(pass);
         if (needsEnds && change != pass.markedChange)
         {
             confirm(pass, change);
         }
         pass.unmarkedCount = hasLogGrown ? Integer.MAX_VALUE : pass.unmarkedCount;
-        if (0 == pass.unmarkedCount || nowNs - pass.nextMarkNs < 0 || !needsEnds || cursors.isEmpty())
+        if (0 != pass.unmarkedCount && nowNs - pass.nextMarkNs >= 0 && needsEnds && !pass.cursors.isEmpty())
         {
-            return;
+            sendRows(pass, nowNs);
         }
+    }
 
+    private void sendRows(final Pass pass, final long nowNs)
+    {
+        final PassCursors cursors = pass.cursors;
         final int unmarkedCount = Math.min(pass.unmarkedCount, cursors.size());
         int examinedCount = 0;
         int rowCount = 0;
