@@ -1,5 +1,8 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.everything.workload.Workload;
+import io.perigee.broker.simulation.SimulatedReplica;
+
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -19,6 +22,10 @@ final class LongWait extends Fault
         for (int i = 0; i < STEPS; i++)
         {
             world.skip(SECONDS.toNanos(5));
+            if (!replicas.stream().allMatch(SimulatedReplica::isReady))
+            {
+                scene.workloads().forEach(Workload::onUnseenTime);
+            }
             world.pass(MILLISECONDS.toNanos(15));
         }
 

@@ -77,6 +77,16 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
         reading.startNow();
     }
 
+    /** A start that no broker stores is converted by the member's monotonic clock, and so is late by that time. */
+    @Override
+    public void onUnseenTime()
+    {
+        if (MessageModel.BROADCASTING == model && null != process)
+        {
+            reading.startNow();
+        }
+    }
+
     /** A start that no broker has stored ends with its process. */
     @Override
     public boolean mayEnd()

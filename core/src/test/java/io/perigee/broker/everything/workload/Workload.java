@@ -87,6 +87,11 @@ public abstract class Workload
     {
     }
 
+    /** Time was skipped while a broker was down. No client's monotonic clock has it, and that broker has no step. */
+    public void onUnseenTime()
+    {
+    }
+
     /** The faults have ended and all debts are paid. New debts must be paid in turn. */
     public void onSettled()
     {
