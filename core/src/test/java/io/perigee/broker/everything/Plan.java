@@ -56,6 +56,7 @@ public record Plan(
         final int factor = isStrict ? 2 : 1;
         final Set<Feature> features = EnumSet.allOf(Feature.class);
         features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= factor * FEATURE_SHARE);
+        features.removeIf((each) -> !each.isDrawn() && !wanted.contains(each));
         final Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
         faults.removeIf((each) -> lot.applyAsDouble(each) >= factor * each.share(topology) ||
             isStrict && !each.risks().isEmpty());

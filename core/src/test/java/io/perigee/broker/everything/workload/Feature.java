@@ -119,6 +119,12 @@ public enum Feature
         this.factory = factory;
     }
 
+    /** The loads of the log streams make a run several times longer, so only a run that names them has them. */
+    public boolean isDrawn()
+    {
+        return LATE_STREAM != this && PROCESS_STREAM != this && CLASSIC_STREAM != this && SHARED_STREAM != this;
+    }
+
     /** The progress of the first workload counts as a use of the feature. */
     public List<Workload> create(final World world)
     {
