@@ -15,6 +15,8 @@ import io.perigee.journal.record.RecordView;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 /** A {@link Subscriber} at each broker with a trait and without a listener. It must wait at each gap. */
 final class OddSubscribing extends Workload
 {
@@ -22,6 +24,7 @@ final class OddSubscribing extends Workload
     private Reading reading;
     private ReaderCursor cursor;
     private String lastInput;
+    private long retryNs;
 
     OddSubscribing(final World world)
     {
@@ -69,11 +72,13 @@ final class OddSubscribing extends Workload
     {
         try
         {
-            return subscriber.poll((message) -> onMessage(message, broker), 64);
+            return world.simulation.nowNs() < retryNs ? 0 : subscriber.poll((it) -> onMessage(it, broker), 64);
         }
         catch (final ProgramFailure ex)
         {
-            program.onThrown(process, "its own exception at " + lastInput);
+            // Only its thread pauses. A pause of the process would also stop the client's log and the operator.
+            process.report("its own exception at " + lastInput);
+            retryNs = world.simulation.nowNs() + MILLISECONDS.toNanos(Program.RETRY_PAUSE_MS);
             return 0;
         }
     }

@@ -29,12 +29,12 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 final class Program
 {
     static final String MISSING_TOPIC = "nowhere";
+    static final long RETRY_PAUSE_MS = 30;
 
     private static final int SLOW_CALLS = 20;
     private static final long SLOW_MS = Application.SESSION_TIMEOUT_MS / 7;
     private static final long OVERLONG_MS = Application.SESSION_TIMEOUT_MS * 3 / 2;
     private static final long STUCK_MS = 3_600_000;
-    private static final long RETRY_PAUSE_MS = 30;
     private static final int ENDLESS_OUTPUT_LENGTH = 2_048;
     private static final int MAX_OUTPUT_BYTES = 32 << 20;
 
