@@ -12,6 +12,8 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,10 +23,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 final class OddSubscribing extends Workload
 {
     private final boolean isMember = random.nextBoolean();
+    /** By broker: the end of the pause after an exception. */
+    private final Map<String, Long> retryNs = new HashMap<>();
     private Reading reading;
     private ReaderCursor cursor;
     private String lastInput;
-    private long retryNs;
 
     OddSubscribing(final World world)
     {
@@ -72,13 +75,14 @@ final class OddSubscribing extends Workload
     {
         try
         {
-            return world.simulation.nowNs() < retryNs ? 0 : subscriber.poll((it) -> onMessage(it, broker), 64);
+            return world.simulation.nowNs() < retryNs.getOrDefault(broker, 0L) ?
+                0 : subscriber.poll((message) -> onMessage(message, broker), 64);
         }
         catch (final ProgramFailure ex)
         {
             // Only its thread pauses. A pause of the process would also stop the client's log and the operator.
             process.report("its own exception at " + lastInput);
-            retryNs = world.simulation.nowNs() + MILLISECONDS.toNanos(Program.RETRY_PAUSE_MS);
+            retryNs.put(broker, world.simulation.nowNs() + MILLISECONDS.toNanos(Program.RETRY_PAUSE_MS));
             return 0;
         }
     }
