@@ -20,6 +20,8 @@ final class UnequalDisks extends Fault
     private static final long PAUSE_NS = MILLISECONDS.toNanos(2);
     /** The length of a flood follows the waiting messages, so a long one gets more time. */
     private static final long SEGMENT_TIMEOUT_NS = MILLISECONDS.toNanos(50);
+    /** A flood of larger disks nearly fills the heap of the tests. */
+    private static final long MAX_FREE_BYTES = 8 << 20;
 
     private boolean isDrawn;
 
@@ -51,6 +53,11 @@ final class UnequalDisks extends Fault
             .filter(Stored::isWaiting).map((each) -> each.sent).distinct()
             .mapToLong((sent) -> sent.length + 256).sum() + 5 * log.lengthSinceSnapshots() +
             2 * replicas.stream().mapToLong(this::lengthBesideLog).max().orElse(0);
+        if (freeBytes > MAX_FREE_BYTES)
+        {
+            world.note(() -> "no flood: the followers would have " + freeBytes + " bytes free");
+            return;
+        }
         world.await(() -> replicas.stream().allMatch((each) -> each.isReady() && each.endPosition() >= log.endPosition),
             SECONDS.toNanos(5));
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
