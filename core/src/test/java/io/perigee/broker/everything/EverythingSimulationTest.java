@@ -28,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class EverythingSimulationTest
 {
     private static final int STREAM_SEEDS = 8;
+    private static final int AIMED_SEEDS = 20;
 
     /** The step is measured 1 ms too small, and a message follows the start within that millisecond. */
     @Test
@@ -168,7 +169,20 @@ class EverythingSimulationTest
         {
             final Coverage coverage = new Coverage((pair) -> pairs.getOrDefault(pair, 0L));
             System.out.println(coverage);
-            assertEquals(List.of(), coverage.missing());
+            assertEquals(List.of(), coverage.missing().stream().filter((pair) -> !meetsWhenAimedAt(pair)).toList());
         }
+    }
+
+    /** A rare pair may miss all drawn plans by chance. It then gets plans that have both its parts. */
+    private static boolean meetsWhenAimedAt(final String pair)
+    {
+        final String parts = pair.replace('+', ',');
+        return LongStream.rangeClosed(1, AIMED_SEEDS).anyMatch((seed) ->
+        {
+            final EverythingRun run = new EverythingRun(Plan.draw(seed, Plan.parse(parts), false), null);
+            assertDoesNotThrow(run::run,
+                "replay: scripts/faultlab everything --events --with " + parts + " --seeds 1 --seed " + seed);
+            return run.pairs().contains(pair);
+        });
     }
 }
