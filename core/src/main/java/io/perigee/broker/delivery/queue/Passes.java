@@ -275,7 +275,7 @@ public final class Passes
         }
         final boolean isShared = isShared(pass, cursor);
         final long position = duePosition(pass, cursor, isShared && nowNs - pass.nextTrialNs >= 0, nowNs);
-        // The client keeps what it is told here, also if its session is admitted to the shared stream only later.
+        // The client remembers whether the queue is shared, even if its session joins the shared stream later.
         if (NO_POSITION == position || !hasPlace(pass, position, isShared) ||
             !marks.trySendStart(cursor, position, isInShared(cursor)))
         {

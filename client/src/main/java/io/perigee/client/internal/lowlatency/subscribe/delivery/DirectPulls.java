@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The pulls that the broker has handed over to the pass: reports their progress, and returns them to the broker. A pull
- * stays open meanwhile, so the broker still ends it when its lease or topic is gone.
+ * stays open during the pass, so the broker can still end it if its lease expires or its topic is deleted.
  */
 public final class DirectPulls
 {

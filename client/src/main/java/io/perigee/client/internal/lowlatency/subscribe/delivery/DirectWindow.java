@@ -48,7 +48,7 @@ final class DirectWindow
         return isAskedFor;
     }
 
-    /** What the broker is told. */
+    /** The state of the window that the next request reports to the broker. */
     PassFrames.Window wish()
     {
         if (!isAllowed || OTHER_HOST == state || NO_ACCESS == state)
