@@ -17,7 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A thread that polls subscriptions in turn. A message counts as received when all of them have it. It cannot wait on
- * the sockets of many clients at once, so the thread of simulated hosts naps when it is idle.
+ * the sockets of many clients at once, so a simulated host naps after a poll that has emptied it, and the thread
+ * naps when all its hosts do.
  */
 final class SubscriberLoop implements Runnable
 {
@@ -35,6 +36,10 @@ final class SubscriberLoop implements Runnable
     private final LoadSubscriber[] subscribers;
     private final MessageCheck[] checks;
     private final int hostCount;
+    /** At full load no latency is measured, and a host naps for longer. */
+    private final long napNs;
+    /** By subscription: the end of its host's nap. */
+    private final long[] napEndsNs;
     private final boolean isPlaced;
 
     private long backlog;
@@ -58,7 +63,10 @@ final class SubscriberLoop implements Runnable
         this.target = target;
         this.control = control;
         hostCount = settings.get(LoadKey.SIMULATED_HOSTS);
-        idleStrategy = hostCount > 0 ? new SleepingIdleStrategy(WaitPlan.NAP_NS) : IdleStrategies.of(settings);
+        napNs = hostCount > 1 && !settings.isOpenLoop() ? WaitPlan.TICK_NS : WaitPlan.NAP_NS;
+        napEndsNs = new long[indexes.length];
+        Arrays.fill(napEndsNs, System.nanoTime());
+        idleStrategy = hostCount > 0 ? new SleepingIdleStrategy(napNs) : IdleStrategies.of(settings);
         // A classic consumer has threads of its own, which follow the placed publisher.
         isPlaced = settings.has(LoadKey.PLACED) && !settings.has(LoadKey.CLASSIC);
         subscribers = new LoadSubscriber[indexes.length];
@@ -149,17 +157,21 @@ final class SubscriberLoop implements Runnable
         }
         int workCount = 0;
         boolean hasMore = false;
+        final long nowNs = hostCount > 1 ? System.nanoTime() : 0;
         for (int i = 0; i < count; i++)
         {
-            final int messageCount = subscribers[i].poll(POLL_LIMIT);
-            workCount += messageCount;
-            hasMore |= messageCount >= POLL_LIMIT;
+            if (hostCount <= 1 || nowNs - napEndsNs[i] >= 0)
+            {
+                final int messageCount = subscribers[i].poll(POLL_LIMIT);
+                workCount += messageCount;
+                hasMore |= messageCount >= POLL_LIMIT;
+                napEndsNs[i] = messageCount >= POLL_LIMIT ? nowNs : nowNs + napNs;
+            }
         }
         if (0 < workCount)
         {
             publish();
         }
-        // A host that has had all its messages sleeps, and must not be kept polling by the messages of the others.
         return hostCount > 1 && !hasMore ? 0 : workCount;
     }
 
