@@ -173,6 +173,20 @@ against: {target: kafka, warmup: auto/2m, window: 65536}
 ---
 # The shared stream waits for no reader, so the producer must stay within what the readers can buffer.
 name: fan-out-shared-udp
+description: UDP, 50 subscriptions on 50 hosts, keys, a shared stream by multicast
+flush: async
+transport: udp
+network: ethernet
+subscriptionsPerTopic: 50
+subscriberHosts: 50
+keys: 10k
+perigee.broker.shared.stream: 239.192.0.1:40123
+perigee.broker.shared.topics: perf-topic
+maxLag: 16k
+figures: [thousands, delivery-cpu]
+against: {target: kafka, warmup: auto/2m, window: 65536, maxLag: 83886}
+---
+name: fan-out-mdc-udp
 description: UDP, 50 subscriptions on 50 hosts, keys, a shared stream by MDC
 flush: async
 transport: udp
