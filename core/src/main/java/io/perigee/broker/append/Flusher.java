@@ -67,6 +67,10 @@ public final class Flusher implements Duty
         this.intervalNs = ctx.get(FLUSH_INTERVAL);
         this.urgentLength = ctx.journal().get(SEGMENT_LENGTH) / URGENT_DIVISOR;
         durable.reset(logFlusher.forcedPosition());
+        if (!isSync)
+        {
+            logFlusher.cacheAll();
+        }
     }
 
     @Override

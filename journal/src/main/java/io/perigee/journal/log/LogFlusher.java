@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 /**
  * Makes the log durable. Owned by the flusher agent. A force has these steps for each segment that it covers:
  * <ol>
- * <li>Whole pages are written from the {@link TailWindow} to the segment. They stay in the page cache only while
- *     readers are behind the window.
+ * <li>Whole pages are written from the {@link TailWindow} to the segment. They stay in the page cache while
+ *     readers are behind the window, or {@linkplain #cacheAll() always}.
  * <li>The window may reuse the written range.
  * <li>The segment is forced, and the forced position advances.
  * </ol>
@@ -42,8 +42,9 @@ public final class LogFlusher implements AutoCloseable
     private final UnsafeBuffer copyBuffer;
     private LogSegment segment;
     private StorageFile file;
-    /** The open segment, written through the page cache; null until a reader is behind the window. */
+    /** The open segment, written through the page cache; null until it is needed. */
     private StorageFile cachedFile;
+    private boolean cachesAll;
     private long forcedPosition;
     private JournalException failure;
 
@@ -88,6 +89,12 @@ public final class LogFlusher implements AutoCloseable
             failure = ex;
             throw ex;
         }
+    }
+
+    /** Keep all pages in the page cache for late readers. That makes a force slower, so nobody should wait for one. */
+    public void cacheAll()
+    {
+        cachesAll = true;
     }
 
     /** End of the durable log. */
@@ -147,7 +154,7 @@ public final class LogFlusher implements AutoCloseable
     private void write(final long fromPosition, final long toPosition)
     {
         final long lastPage = StoragePages.alignDown(toPosition);
-        final StorageFile target = window.isCached(fromPosition) ? cachedFile() : file;
+        final StorageFile target = cachesAll || window.isCached(fromPosition) ? cachedFile() : file;
         long position = StoragePages.alignDown(fromPosition);
         while (toPosition - position > COPY_LENGTH)
         {
