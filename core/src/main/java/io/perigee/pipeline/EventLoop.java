@@ -29,6 +29,8 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
 {
     /** While the log grows by this length in each {@link WaitPlan#REST_NS}, polling costs less than wake-ups. */
     static final int BUSY_LENGTH = 10 * 1024;
+    /** That does not hold if it grows by this length at a time, because such bursts need few wake-ups. */
+    static final int BURST_LENGTH = 4 * 1024;
     /** Delayed messages wake the thread only once in a millisecond: it is not busy if they are this part of the log. */
     private static final int TIMER_SHARE_DIVISOR = 4;
     /** A subscriber on the same core would otherwise run once in a time slice, and its buffer holds less than that. */
@@ -91,6 +93,8 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     private long intervalNs;
     private long intervalPosition;
     private long intervalTimerBytes;
+    /** The cycles of this interval that have found the log longer. */
+    private long intervalMoves;
     private boolean isBusy;
 
     public EventLoop(
@@ -248,10 +252,11 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         {
             final long length = messages.position() - intervalPosition;
             final long timerLength = load.timerBytes() - intervalTimerBytes;
-            isBusy = length / intervals >= BUSY_LENGTH &&
+            isBusy = length / intervals >= BUSY_LENGTH && length < intervalMoves * BURST_LENGTH &&
                 (!budget.areCoresShared() || timerLength < length / TIMER_SHARE_DIVISOR);
             intervalTimerBytes += timerLength;
             intervalPosition += length;
+            intervalMoves = 0;
             intervalNs = cycleNs;
         }
 
@@ -274,7 +279,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         {
             cycleNs = nowNs;
             socketWork = 0;
-            messages.update(nowNs);
+            intervalMoves += 0 == messages.update(nowNs) ? 0 : 1;
             // During a sleep on the doorbell, the transport's thread must receive, and ring it.
             if (!sockets.hasPeers() || usesDoorbell && messages.isOver(SILENCE_NS) && !sockets.isWaitable())
             {

@@ -134,7 +134,7 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
         assertEquals("", cycles(1, 4));
 
         hasPeers = true;
-        position += 2 * BUSY_LENGTH;
+        trickle(2 * BUSY_LENGTH);
         timerBytes += BUSY_LENGTH;
         assertEquals("receive send yield", idleAfter(REST_NS));
     }
@@ -149,7 +149,7 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
         assertEquals("arm disarm park-100", flow(1));
 
         hasPeers = true;
-        position += 10 * BUSY_LENGTH;
+        trickle(10 * BUSY_LENGTH);
         assertEquals("receive send select-2000", flow(1));
     }
 
@@ -218,19 +218,32 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
         hasPeers = true;
         isTimerDue = true;
         start(Source.GROUP);
-        position += BUSY_LENGTH;
+        trickle(BUSY_LENGTH);
         assertEquals("receive send yield", idleAfter(REST_NS));
-        position += BUSY_LENGTH - 1;
+        trickle(BUSY_LENGTH - 1);
         assertEquals("receive send yield", idleAfter(REST_NS - 1));
         assertEquals("receive send select-1000", idleAfter(1));
 
-        position += 2 * BUSY_LENGTH;
+        trickle(2 * BUSY_LENGTH);
         timerBytes += BUSY_LENGTH;
         assertEquals("receive send select-1000", idleAfter(REST_NS));
 
         start(Source.MASTER);
-        position += BUSY_LENGTH;
+        trickle(BUSY_LENGTH);
         assertEquals("receive send select-1000", idleAfter(REST_NS));
+    }
+
+    @Test
+    void shouldSleepOnTheSocketsBetweenBursts()
+    {
+        hasPeers = true;
+        start(Source.CLIENTS);
+        for (int i = 0; i < 20; i++)
+        {
+            position += EventLoop.BURST_LENGTH;
+            cycles(1, 1);
+        }
+        assertEquals("receive send select-2000", idleAfter(REST_NS));
     }
 
     @Test
@@ -387,6 +400,16 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     {
         nowNs += durationNs;
         return cycles(0, 1);
+    }
+
+    /** Let the log grow by single messages. */
+    private void trickle(final int length)
+    {
+        for (int rest = length; rest > 0; rest -= 200)
+        {
+            position += Math.min(200, rest);
+            loop.receiver().perform(nowNs);
+        }
     }
 
     private String cycles(final int workCount, final int count)
