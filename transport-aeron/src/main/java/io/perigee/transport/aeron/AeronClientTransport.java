@@ -18,7 +18,6 @@ import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.AeronFailures;
 import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
-import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
@@ -393,9 +392,7 @@ public final class AeronClientTransport implements ClientTransport
         {
             replaced.add(connectionByDirectory.remove(directory));
         }
-        final DriverInvoker invoker = isOurs ? ownDriver.invoker() : null;
-        final ConductorRunner runner =
-            null == invoker ? ConductorRunner.onThread() : ConductorRunner.inCalls(invoker);
+        final ConductorRunner runner = isOurs ? ConductorRunner.of(ownDriver) : ConductorRunner.onThread();
         final AeronConnection connection = Uninterruptible.call(() -> new AeronConnection(
             directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}, runner));
         connectionByDirectory.put(directory, connection);

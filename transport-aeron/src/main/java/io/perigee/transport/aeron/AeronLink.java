@@ -305,7 +305,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             0 == polledFrames && pacer.onEmptyPoll() ? image.controlledPoll(this, frameLimit) : polledFrames;
         if (frames > 0)
         {
-            pacer.onFrames();
+            pacer.onFrames(image.correlationId(), image.position());
         }
 
         return frames;

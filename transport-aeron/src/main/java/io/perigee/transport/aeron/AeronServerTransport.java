@@ -101,7 +101,7 @@ public final class AeronServerTransport implements ServerTransport
                 driverContext.get(IS_PRE_TOUCHED),
                 context.errorHandler(),
                 context.driverLostHandler(),
-                null == sockets ? ConductorRunner.onThread() : ConductorRunner.onThread(driverThreads)).paths(driver);
+                null == driver ? ConductorRunner.onThread() : ConductorRunner.of(driver)).paths(driver);
         }
         catch (final RuntimeException ex)
         {

@@ -200,6 +200,11 @@ final class AeronSharedStreamSource implements SharedStreamSource, ControlledFra
     {
         isInPoll = true;
         final int frames = current.controlledPoll(this, frameLimit);
+        final Pacer pacer = carrier.pacer;
+        if (null != lastImage && null != pacer)
+        {
+            pacer.onFrames(lastImage.correlationId(), lastImage.position());
+        }
         isInPoll = false;
         lastImage = null;
         return frames;

@@ -4,7 +4,7 @@ import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;
 import io.perigee.platform.thread.SharedThread;
 import io.perigee.transport.aeron.driver.DriverInvoker;
-import io.perigee.transport.aeron.driver.DriverThreads;
+import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -21,17 +21,20 @@ abstract class ConductorRunner
         return new OnThread(WaitPlan.CONTROL);
     }
 
-    /** For a shared driver in this process, which wakes the thread when it has news. */
-    static ConductorRunner onThread(final DriverThreads driver)
+    /** For a driver in this process. A shared one wakes the thread when it has news. */
+    static ConductorRunner of(final EmbeddedDriver driver)
     {
+        if (null != driver.invoker())
+        {
+            return new InCalls(driver.invoker());
+        }
+        if (null == driver.sockets())
+        {
+            return onThread();
+        }
         final ConductorRunner runner = new OnThread(WaitPlan.CONTROL.resting(WaitPlan.REST_NS, WaitPlan.LULL_NS));
-        driver.onEvent(runner::wake);
+        driver.threads().onEvent(runner::wake);
         return runner;
-    }
-
-    static ConductorRunner inCalls(final DriverInvoker invoker)
-    {
-        return new InCalls(invoker);
     }
 
     abstract void start(Agent conductor, ErrorHandler errorHandler);

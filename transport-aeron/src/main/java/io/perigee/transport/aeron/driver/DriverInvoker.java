@@ -84,7 +84,7 @@ public final class DriverInvoker implements Pacer
     }
 
     @Override
-    public void onFrames()
+    public void onFrames(final long imageId, final long position)
     {
         // The next empty poll lets the conductor report them.
     }

@@ -164,6 +164,12 @@ public final class DriverSockets implements Sockets
         rest.onSharedMemory(eighths);
     }
 
+    /** A reader has made room in its window. Any thread. */
+    void onReportDue()
+    {
+        rest.waiter().wake();
+    }
+
     /** The conductor has work. Any thread. */
     void hurry()
     {

@@ -111,8 +111,10 @@ public final class EmbeddedDriver implements AutoCloseable
                 addEndpoints(settings, receiveEndpoints, udpOptions(context.get(SEGMENTATION)), errorHandler) : null;
             final ReceiverWindows windows = addWindows(TailProbes.addTo(settings), paths);
             final SharedDriver.Kind kind = sharedKind(context, threads, isChecked);
-            shared = null == kind ? null : new SharedDriver(
-                settings, kind, () -> datagramBytes(settings.systemCounters()), windows, threads.hasOtherWork());
+            // The readers of a waiting client wake its conductor themselves, so only the sent bytes count there.
+            final LongSupplier bytes = SharedDriver.Kind.WAITING_CLIENT == kind ?
+                () -> sentBytes(settings.systemCounters()) : () -> datagramBytes(settings.systemCounters());
+            shared = null == kind ? null : new SharedDriver(settings, kind, bytes, windows, threads.hasOtherWork());
             driver = MediaDriver.launch(settings);
             if (null != shared)
             {
@@ -149,6 +151,11 @@ public final class EmbeddedDriver implements AutoCloseable
     public DriverSockets sockets()
     {
         return null == shared ? null : shared.sockets();
+    }
+
+    public DriverThreads threads()
+    {
+        return threads;
     }
 
     /** Null if the driver does not fit its datagrams to their paths. */
@@ -292,8 +299,12 @@ public final class EmbeddedDriver implements AutoCloseable
         final ReceiverWindows windows = new ReceiverWindows(driver.initialWindowLength());
         driver.congestControlSupplier(
             (id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, context, counters) ->
-            windows.open(channel.canonicalForm(), termLength, mtuLength,
-                () -> null == paths ? 0 : paths.rttNs(source), clock.nanoTime()));
+            {
+                // The sender of a shared stream waits for no report.
+                final boolean isShared = SharedStreamFlow.isShared(channel);
+                return windows.open(id, channel.canonicalForm(), termLength, mtuLength,
+                    () -> !isShared && (null == paths || !paths.isNear(source)), clock.nanoTime());
+            });
         return windows;
     }
 
@@ -342,8 +353,12 @@ public final class EmbeddedDriver implements AutoCloseable
 
     private static long datagramBytes(final SystemCounters counters)
     {
-        return counters.get(SystemCounterDescriptor.BYTES_SENT).getWeak() +
-            counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getWeak();
+        return sentBytes(counters) + counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getWeak();
+    }
+
+    private static long sentBytes(final SystemCounters counters)
+    {
+        return counters.get(SystemCounterDescriptor.BYTES_SENT).getWeak();
     }
 
     private static void checkSpace(final String directory, final long minBytes)

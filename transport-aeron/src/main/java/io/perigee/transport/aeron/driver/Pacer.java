@@ -17,8 +17,8 @@ public interface Pacer extends Bursts
     /** A frame was written to the link. */
     void onFrame(int length);
 
-    /** Frames were read from the link. */
-    void onFrames();
+    /** Frames were read from an image of the link, up to a position. */
+    void onFrames(long imageId, long position);
 
     /** The link had no room for a frame. */
     void onRefusal();

@@ -5,11 +5,13 @@ import org.agrona.BitUtil;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Divides the window of each socket among the streams that arrive there, so that they do not overflow its buffer
@@ -24,14 +26,14 @@ final class ReceiverWindows
     static final int QUIET_DIVISOR = 8;
     /** Of a window over the recent traffic: the first streams of a common burst must not each get most of it. */
     private static final int MAX_GROWTH = 4;
-    /** On longer round trips, less than a quarter of a window is reported after this time, from this length on. */
+    /** To a far sender, less than a quarter of a window is reported after this time, from this length on. */
     private static final long REPORT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int MIN_REPORT_LENGTH = 16 * 1024;
 
     private final Map<String, Socket> sockets = new HashMap<>();
     private final int socketLength;
     private volatile int shortestLength = Integer.MAX_VALUE;
-    private volatile int count;
+    private volatile Window[] all = {};
     private volatile int reportCount;
     private boolean hasStatus;
 
@@ -44,13 +46,19 @@ final class ReceiverWindows
     /**
      * The window of a new stream, which Aeron closes with it.
      *
-     * @param rttNs the round trip to its sender; zero while that is unknown.
+     * @param imageId the correlation id of its image.
+     * @param isFar   whether its sender may have to wait long for a report.
      */
     CongestionControl open(
-        final String socketName, final int termLength, final int mtuLength, final LongSupplier rttNs, final long nowNs)
+        final long imageId,
+        final String socketName,
+        final int termLength,
+        final int mtuLength,
+        final BooleanSupplier isFar,
+        final long nowNs)
     {
-        final Window window = new Window(
-            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, mtuLength, rttNs, nowNs);
+        final Socket socket = sockets.computeIfAbsent(socketName, (name) -> new Socket());
+        final Window window = new Window(imageId, socket, termLength / 2, mtuLength, isFar, nowNs);
         window.socket.windows.add(window);
         onChange();
         return window;
@@ -65,7 +73,20 @@ final class ReceiverWindows
     /** Of all streams that arrive. Any thread. */
     int count()
     {
-        return count;
+        return all.length;
+    }
+
+    /** Null if the stream has ended. Any thread. */
+    Window find(final long imageId)
+    {
+        for (final Window window : all)
+        {
+            if (imageId == window.imageId)
+            {
+                return window;
+            }
+        }
+        return null;
     }
 
     /** Changes whenever {@link #takeStatus()} returns true. Any thread. */
@@ -89,9 +110,8 @@ final class ReceiverWindows
     private void onChange()
     {
         sockets.values().removeIf((socket) -> socket.windows.isEmpty());
-        count = sockets.values().stream().mapToInt((socket) -> socket.windows.size()).sum();
-        shortestLength = sockets.values().stream().flatMap((socket) -> socket.windows.stream())
-            .mapToInt(Window::quietShare).min().orElse(Integer.MAX_VALUE);
+        all = sockets.values().stream().flatMap((socket) -> socket.windows.stream()).toArray(Window[]::new);
+        shortestLength = Arrays.stream(all).mapToInt(Window::quietShare).min().orElse(Integer.MAX_VALUE);
     }
 
     private static final class Socket
@@ -100,12 +120,16 @@ final class ReceiverWindows
         private long recentBytes;
     }
 
-    private final class Window implements CongestionControl
+    final class Window implements CongestionControl
     {
+        /** A reader that passes this position wakes the conductor. */
+        private final AtomicLong duePosition = new AtomicLong();
+        private final long imageId;
         private final Socket socket;
         private final int maxLength;
         private final int minLength;
-        private final LongSupplier rttNs;
+        private final BooleanSupplier farSender;
+        private boolean isFar;
         private long lastPosition = -1;
         private long lastReportedPosition;
         private long reportedNs;
@@ -113,13 +137,20 @@ final class ReceiverWindows
         private long halvedNs;
         private int length;
 
-        Window(
-            final Socket socket, final int maxLength, final int minLength, final LongSupplier rttNs, final long nowNs)
+        private Window(
+            final long imageId,
+            final Socket socket,
+            final int maxLength,
+            final int minLength,
+            final BooleanSupplier farSender,
+            final long nowNs)
         {
+            this.imageId = imageId;
             this.socket = socket;
             this.maxLength = maxLength;
             this.minLength = minLength;
-            this.rttNs = rttNs;
+            this.farSender = farSender;
+            this.isFar = farSender.getAsBoolean();
             this.halvedNs = nowNs;
             this.reportedNs = nowNs;
         }
@@ -137,6 +168,7 @@ final class ReceiverWindows
             if (nowNs - halvedNs >= HALF_LIFE_NS)
             {
                 halvedNs = nowNs;
+                isFar = farSender.getAsBoolean();
                 add(-(recentBytes + 1) / 2);
             }
             add(highestPosition - (lastPosition < 0 ? consumedPosition : lastPosition));
@@ -151,13 +183,25 @@ final class ReceiverWindows
                 lastReportedPosition = reportedPosition;
                 reportedNs = nowNs;
             }
-            final boolean isForced = unreportedBytes > 0 && newLength - unreportedBytes < minLength ||
-                unreportedBytes > Math.max(MIN_REPORT_LENGTH, newLength / 32) && nowNs - reportedNs >= REPORT_NS &&
-                !isNear();
-            hasStatus |= isForced || newLength != length || endPosition < highestPosition ||
-                consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
+            final int maxUnreported = newLength - minLength;
+            final int threshold = CongestionControl.threshold(newLength);
+            final int step = isFar ? Math.min(threshold, Math.max(MIN_REPORT_LENGTH, newLength / 32)) : threshold;
+            final boolean isForced =
+                unreportedBytes > maxUnreported || isFar && unreportedBytes > step && nowNs - reportedNs >= REPORT_NS;
+            final boolean isReported = isForced || newLength != length || unreportedBytes > threshold;
+            // A slower reader is found by the conductor's regular cycles.
+            duePosition.setRelease(
+                consumedPosition + Math.min(step, maxUnreported - (isReported ? 0 : unreportedBytes)));
+            hasStatus |= isReported || endPosition < highestPosition;
             length = newLength;
             return CongestionControl.packOutcome(length, isForced);
+        }
+
+        /** Whether the conductor must run because the reader has reached a position. True once for each of its runs. */
+        boolean takeDue(final long readPosition)
+        {
+            final long position = duePosition.getAcquire();
+            return readPosition > position && duePosition.compareAndSet(position, Long.MAX_VALUE);
         }
 
         @Override
@@ -194,12 +238,6 @@ final class ReceiverWindows
             add(-recentBytes);
             socket.windows.remove(this);
             onChange();
-        }
-
-        private boolean isNear()
-        {
-            final long knownNs = rttNs.getAsLong();
-            return 0 != knownNs && knownNs < REPORT_NS;
         }
 
         private int dueLength()

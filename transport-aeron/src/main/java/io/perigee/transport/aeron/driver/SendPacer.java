@@ -3,7 +3,6 @@ package io.perigee.transport.aeron.driver;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 
 /**
  * Serves the sockets of a client's media driver in the calls of one link. A frame after a pause, or after an answer,
@@ -31,7 +30,7 @@ final class SendPacer implements Pacer
     static final int ENOUGH_VISITS = 8;
 
     private final DriverSockets sockets;
-    private final IntSupplier linkCount;
+    private final ReceiverWindows windows;
     private final NanoClock clock;
     private long sentNs;
     private long pauseNs = MIN_PAUSE_NS;
@@ -41,11 +40,14 @@ final class SendPacer implements Pacer
     private int polls;
     private int seenVisits;
     private boolean isServedByOthers;
+    /** Of the image that was read last; null before that. */
+    private ReceiverWindows.Window window;
+    private long windowId;
 
-    SendPacer(final DriverSockets sockets, final IntSupplier linkCount, final NanoClock clock)
+    SendPacer(final DriverSockets sockets, final ReceiverWindows windows, final NanoClock clock)
     {
         this.sockets = sockets;
-        this.linkCount = linkCount;
+        this.windows = windows;
         this.clock = clock;
         this.sentNs = clock.nanoTime() - pauseNs;
     }
@@ -123,7 +125,7 @@ final class SendPacer implements Pacer
     @Override
     public boolean onEmptyPoll()
     {
-        isServedByOthers = linkCount.getAsInt() >= QuietStreams.MANY_STREAMS && takeVisits() > ENOUGH_VISITS;
+        isServedByOthers = windows.count() >= QuietStreams.MANY_STREAMS && takeVisits() > ENOUGH_VISITS;
         if (isServedByOthers)
         {
             return false;
@@ -150,9 +152,18 @@ final class SendPacer implements Pacer
     }
 
     @Override
-    public void onFrames()
+    public void onFrames(final long imageId, final long position)
     {
         isAnswered = true;
+        if (null == window || imageId != windowId)
+        {
+            windowId = imageId;
+            window = windows.find(imageId);
+        }
+        if (null != window && window.takeDue(position))
+        {
+            sockets.onReportDue();
+        }
     }
 
     private int takeVisits()

@@ -131,7 +131,7 @@ final class SharedDriver implements AutoCloseable
 
     Pacer newPacer(final NanoClock clock)
     {
-        return null != invoker ? invoker : new SendPacer(sockets, windows::count, clock);
+        return null != invoker ? invoker : new SendPacer(sockets, windows, clock);
     }
 
     DriverSockets sockets()

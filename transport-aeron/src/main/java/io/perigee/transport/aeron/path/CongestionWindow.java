@@ -298,6 +298,12 @@ final class CongestionWindow
         return roundTrips.smoothNs();
     }
 
+    /** Zero until the first answer. */
+    long baseNs()
+    {
+        return roundTrips.baseNs();
+    }
+
     /** The lost share of the recent bytes, in parts per million. */
     int lossPpm()
     {

@@ -159,7 +159,7 @@ final class Path
         {
             window.onAnswer(Probes.sentBytes(echo, window.sentBytes()), Probes.rttNs(echo, nowNs), backlogNs, nowNs);
         }
-        figures.set((int)(window.rttNs() / 1000), window.length(), window.lossPpm(),
+        figures.set((int)(window.rttNs() / 1000), (int)(window.baseNs() / 1000), window.length(), window.lossPpm(),
             Math.min(mtu.length(), mtu.wantedLength()), nowNs);
     }
 

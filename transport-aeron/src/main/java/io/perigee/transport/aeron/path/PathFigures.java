@@ -12,6 +12,8 @@ final class PathFigures
     private final InetAddress host;
     private volatile long updatedNs;
     private volatile int rttUs;
+    /** The shortest recent round trip, which no busy host lengthens. */
+    private volatile int baseUs;
     private volatile int windowLength;
     private volatile int lossPpm;
     private volatile int datagramLength;
@@ -24,6 +26,7 @@ final class PathFigures
 
     void set(
         final int newRttUs,
+        final int newBaseUs,
         final int newWindowLength,
         final int newLossPpm,
         final int newDatagramLength,
@@ -33,6 +36,7 @@ final class PathFigures
         windowLength = newWindowLength;
         lossPpm = newLossPpm;
         datagramLength = newDatagramLength;
+        baseUs = newBaseUs;
         rttUs = newRttUs;
     }
 
@@ -49,6 +53,11 @@ final class PathFigures
     int rttUs()
     {
         return rttUs;
+    }
+
+    int baseUs()
+    {
+        return baseUs;
     }
 
     int windowLength()

@@ -24,6 +24,7 @@ public final class PathTable
 {
     /** At this number all sources are forgotten, because their end is not reported; the next probe restores each. */
     private static final int MAX_SOURCES = 8192;
+    private static final int NEAR_US = 2_000;
     /** Of each direction, in {@link #peers}. */
     private static final int MAX_PEERS = 256;
     /** An open link has a probe in each second. */
@@ -62,11 +63,11 @@ public final class PathTable
         return statusOf(figuresBySource.get(source));
     }
 
-    /** The round trip that a sending socket has reported; zero if it has not. It does not allocate. */
-    public long rttNs(final InetSocketAddress source)
+    /** Whether a sending socket has reported that its way is as short as in a LAN. It does not allocate. */
+    public boolean isNear(final InetSocketAddress source)
     {
         final PathFigures figures = figuresBySource.get(source);
-        return null == figures ? 0 : TimeUnit.MICROSECONDS.toNanos(figures.rttUs());
+        return null != figures && 0 != figures.baseUs() && figures.baseUs() < NEAR_US;
     }
 
     /** For each host and direction the path that was measured last, which is usually the busiest. */

@@ -74,6 +74,12 @@ final class RoundTrips
         return floorNs;
     }
 
+    /** Zero until the first round trip. */
+    long baseNs()
+    {
+        return baseNs;
+    }
+
     long targetNs()
     {
         return floorNs + OWN_QUEUE_NS + baseNs / BASE_DIVISOR + Math.min(MAX_SHARE_NS, (floorNs - baseNs) / 2);

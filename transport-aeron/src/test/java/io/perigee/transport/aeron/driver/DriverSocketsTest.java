@@ -27,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The sockets with their two users: a link's pacer, and the driver's thread. */
 class DriverSocketsTest implements Blocker
 {
+    private static final int WINDOW_LENGTH = 1024 * 1024;
     private static final int FRAME_LENGTH = 128;
 
     private final CachedNanoClock clock = new CachedNanoClock();
@@ -43,7 +44,8 @@ class DriverSocketsTest implements Blocker
     private final ConductorRest rest =
         new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, Integer.MAX_VALUE, waiter);
     private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
-    private final SendPacer pacer = new SendPacer(sockets, () -> 1, clock);
+    private final ReceiverWindows windows = new ReceiverWindows(WINDOW_LENGTH);
+    private final SendPacer pacer = new SendPacer(sockets, windows, clock);
     private final DriverLoop loop = new DriverLoop(
         conductor, sockets, rest, DriverIdling.YIELD, () -> datagramBytes, () -> eventPosition, () -> false, clock);
 
@@ -80,7 +82,7 @@ class DriverSocketsTest implements Blocker
     void shouldSendAtOnceAfterAnAnswer()
     {
         write();
-        pacer.onFrames();
+        pacer.onFrames(0, 0);
         write();
 
         assertEquals(0, sender.waiting);
@@ -119,7 +121,8 @@ class DriverSocketsTest implements Blocker
     void shouldStepForOnlySomeOfManyLinks()
     {
         final List<SendPacer> links =
-            Stream.generate(() -> new SendPacer(sockets, () -> 500, clock)).limit(500).toList();
+            Stream.generate(() -> new SendPacer(sockets, windows, clock)).limit(500).toList();
+        links.forEach((link) -> windows.open(0, "socket", WINDOW_LENGTH, 1408, () -> true, 0));
         for (int round = 0; round < 100; round++)
         {
             final int before = sockets.visits();

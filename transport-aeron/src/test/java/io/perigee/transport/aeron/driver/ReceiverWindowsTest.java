@@ -6,10 +6,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReceiverWindowsTest
@@ -63,7 +65,8 @@ class ReceiverWindowsTest
     @Test
     void shouldKeepAWindowBetweenOneDatagramAndHalfATerm()
     {
-        assertEquals(64 * 1024, new Sender(windows.open("other", 128 * 1024, MTU_LENGTH, () -> 0, nowNs)).sendAll());
+        final Sender shortTerms = new Sender(windows.open(0, "other", 128 * 1024, MTU_LENGTH, () -> true, nowNs));
+        assertEquals(64 * 1024, shortTerms.sendAll());
 
         final List<Sender> senders = open(1000);
         assertEquals(MTU_LENGTH, senders.get(0).send(0));
@@ -80,7 +83,7 @@ class ReceiverWindowsTest
         final int mtuLength = 8 * 1024;
         final ReceiverWindows small = new ReceiverWindows(104 * 1024);
         final List<Sender> senders =
-            Stream.generate(() -> new Sender(small.open("socket", TERM_LENGTH, mtuLength, () -> 0, nowNs)))
+            Stream.generate(() -> new Sender(small.open(0, "socket", TERM_LENGTH, mtuLength, () -> true, nowNs)))
                 .limit(16).toList();
         assertTrue(senders.stream().mapToLong((sender) -> sender.send(0)).sum() <= 208 * 1024);
 
@@ -92,22 +95,43 @@ class ReceiverWindowsTest
     @Test
     void shouldReportASmallPartOfTheWindowUnlessTheSenderIsNear()
     {
-        assertTrue(reportsEarly(0));
-        assertTrue(reportsEarly(80_000_000));
-        assertFalse(reportsEarly(100_000));
+        assertTrue(reportsEarly(true));
+        assertFalse(reportsEarly(false));
     }
 
-    private boolean reportsEarly(final long rttNs)
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAskForTheConductorOnceWhenAReportIsDue(final boolean isFar)
+    {
+        windows.open(7, "socket", TERM_LENGTH, MTU_LENGTH, () -> isFar, 0);
+        final ReceiverWindows.Window window = windows.find(7);
+        window.onTrackRebuild(0, 0, 0, 0, 0, 0, false);
+        windows.takeStatus();
+
+        final long position = LongStream.iterate(0, (it) -> it + MTU_LENGTH).filter(window::takeDue).findFirst()
+            .orElseThrow();
+        assertFalse(window.takeDue(position + MTU_LENGTH));
+        assertTrue(position > QUIET_LENGTH / 8 && position <= QUIET_LENGTH / 4 + MTU_LENGTH, "at " + position);
+        window.onTrackRebuild(10_000_000, position, 0, position, 0, position, false);
+        assertTrue(windows.takeStatus());
+        assertFalse(window.takeDue(position + MTU_LENGTH));
+        assertTrue(window.takeDue(position + LENGTH / 2));
+
+        window.close();
+        assertNull(windows.find(7));
+    }
+
+    private boolean reportsEarly(final boolean isFar)
     {
         final long position = LENGTH / 16;
-        final CongestionControl window = windows.open("to " + rttNs, TERM_LENGTH, MTU_LENGTH, () -> rttNs, 0);
+        final CongestionControl window = windows.open(0, "to " + isFar, TERM_LENGTH, MTU_LENGTH, () -> isFar, 0);
         return CongestionControl.shouldForceStatusMessage(
             window.onTrackRebuild(10_000_000, position, 0, position, 0, position, false));
     }
 
     private List<Sender> open(final int count)
     {
-        return Stream.generate(() -> new Sender(windows.open("socket", TERM_LENGTH, MTU_LENGTH, () -> 0, nowNs)))
+        return Stream.generate(() -> new Sender(windows.open(0, "socket", TERM_LENGTH, MTU_LENGTH, () -> true, nowNs)))
             .limit(count).toList();
     }
 

@@ -177,7 +177,7 @@ class ShortStepsTest
             .publicationUnblockTimeoutNs(Duration.ofHours(2).toNanos())
             .unicastFlowControlSupplier((channel, streamId, registrationId) -> new Visits(registrationId))
             .congestControlSupplier((id, channel, streamId, sessionId, termLength, mtuLength, control, source, time,
-            context, counters) -> windows.open("socket", termLength, mtuLength, () -> 0, clock.nanoTime())));
+            context, counters) -> windows.open(0, "socket", termLength, mtuLength, () -> true, clock.nanoTime())));
     }
 
     private ThreadFactory taking(final String name)
