@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -826,7 +827,10 @@ class ServiceTest extends ClientFixture
             poll();
         });
         assertTrue(broker.broker().monitor().earlyRemovedSegments() > 0);
-        assertEquals(1, notices.stream().filter((notice) -> notice.contains("early, because the disk")).count());
+        // Notices about the disk are 10 s apart, and the one about refused messages may come first.
+        final Predicate<String> isOfRemoval = (notice) -> notice.contains("early, because the disk");
+        await(() -> notices.stream().anyMatch(isOfRemoval));
+        assertEquals(1, notices.stream().filter(isOfRemoval).count());
 
         broker.disk.capacityBytes(Long.MAX_VALUE);
         passMs(2_000, this::poll);
