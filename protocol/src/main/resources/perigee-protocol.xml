@@ -609,7 +609,7 @@
     <field name="pullId" id="3" type="int64"/>
   </sbe:message>
 
-  <sbe:message name="PullLog" id="135" description="Requests the messages of topics in log order; in Records and RecordPart its queue offsets are log positions">
+  <sbe:message name="PullLog" id="135" description="Requests the messages of topics in log order, which come in BlockPart frames; in the Records or RecordPart of a long one the queue offsets are log positions">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64" description="The session must have no open pull"/>

@@ -13,7 +13,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *    4  lagBytes        i32  of the log after the end position when the block was written, at most 2 GiB
  *    8  startPosition   i64  the end position of the block before it, unless the stream has a gap here
  *   16  endPosition     i64  of a record, or of an entry of a batch record
- *   24  changePosition  i64  end of the newest record in the log that may have ended a pull
+ *   24  changePosition  i64  end of the newest record that may have ended a pull; in log order, of any record
  *   32  records and excerpts, each with its position in place of the durable mark
  * </pre>
  * A padding record is the <i>stub</i> of a message that is too long for a block.

@@ -5,6 +5,8 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.BlockLayout;
+import io.perigee.protocol.BlockPartEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.PullEndEncoder;
@@ -17,8 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -300,6 +305,56 @@ class LogOrderTest extends SubscriberFixture
         passMs(200);
         assertEquals(0, admin.describeReplica().storage().logOrderReaders());
         assertEquals(0, admin.describeReplica().storage().logOrderLagBytes());
+    }
+
+    @Test
+    void shouldCountEachSentMessageOnceForItsTopic()
+    {
+        final List<String> expected = new ArrayList<>(sendMixedRuns());
+        broker.store(1, LONGEST);
+        expected.add("1:" + LONGEST);
+        connect(both());
+        pollMs(500);
+
+        assertEquals(expected, messages);
+        final Map<String, Long> counts = new HashMap<>();
+        broker.broker().monitor().sentMessages((group, topic, queueId, count) -> counts.merge(topic, count, Long::sum));
+        assertEquals(List.of(17L, 7L, 0L), Stream.of("orders", "prices", "noise").map(counts::get).toList());
+    }
+
+    @Test
+    void shouldMoveTheBookmarkPastABatchRecordOfOtherTopics()
+    {
+        broker.store(0, "a");
+        connect(both());
+        try (Publisher publisher = other.addPublisher("noise", 0))
+        {
+            passMs(100, publisher::poll);
+            IntStream.range(0, 5).forEach((i) -> assertTrue(publisher.offer(message("n" + i)) > 0));
+            assertTrue(publisher.awaitAnswers(TIMEOUT));
+        }
+        pollMs(200);
+        final Bookmark moved = subscriber.bookmark();
+        assertTrue(moved.position() >= broker.stored("noise").getLast().record().position());
+
+        broker.store(0, "b");
+        assertEquals(List.of("0:b"), read(both().from(moved)));
+        assertEquals(List.of("0:b"), read(both().topic("noise").from(moved.forAnyTopics())));
+    }
+
+    @Test
+    void shouldNotSkipTheMessagesOfABlockThatIsNotValid()
+    {
+        edit(BlockPartEncoder.TEMPLATE_ID, 1, (frame) -> frame.putLong(
+            BlockPartEncoder.BLOCK_LENGTH + BlockPartEncoder.sliceHeaderLength() + BlockLayout.START_OFFSET, -1));
+        connect(both());
+        broker.store(0, "a");
+        pollMs(10);
+        assertEquals(List.of(), messages);
+        broker.store(0, "b");
+        pollMs(3_000);
+
+        assertEquals(List.of("0:a", "0:b"), messages);
     }
 
     @Override

@@ -8,22 +8,22 @@ import io.perigee.broker.delivery.pull.Prefetcher;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.RecordPublisher;
-import io.perigee.broker.topic.Topic;
+import io.perigee.broker.delivery.stream.BlockWriter;
+import io.perigee.broker.delivery.stream.LogStream;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.log.BatchCache;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.Position;
+import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LogMarkEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.transport.Link;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
@@ -31,25 +31,23 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.journal.log.BatchCache.NOT_COPIED;
 
 /**
- * Serves pulls in log order: walks the log up to the dispatch position, and passes the messages of their topics to the
- * {@link RecordPublisher}. Records before the {@link HotTail} are prefetched and verified. A record that cannot be read
- * ends the pull, because its topics are not known.
+ * Serves pulls in log order. The {@link BlockWriter} walks the log for them, and this class does the rest:
+ * <ol>
+ * <li>It checks the bookmark, and starts the stream of the pull after it.
+ * <li>It sends the blocks and the marks of that stream, and counts their messages.
+ * <li>A message that is longer than a block goes through the {@link RecordPublisher}.
+ * <li>A record that cannot be read ends the pull, because its topics are not known.
+ * </ol>
  */
 public final class LogOrderReader
 {
     /** Least time between two frames that only move a bookmark. */
     static final long MARK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Runs of messages of one queue in a frame. */
-    private static final int MAX_RUNS = 512;
-    private static final long NO_POSITION = -1;
-    private static final int NO_QUEUE = -1;
-
     private final CommitLog commitLog;
     private final LogReader reader;
-    private final HotTail hotTail;
+    private final BlockWriter writer;
     private final RecordPublisher publisher;
-    private final BatchCache cache;
     private final Prefetcher prefetcher;
     private final DamagedRecordReporter damaged;
     private final TopicTable topics;
@@ -57,20 +55,8 @@ public final class LogOrderReader
     private final AtomicCounter sentMessages;
     private final AtomicCounter expiredPulls;
     private final int segmentLength;
-    private final BatchExcerpt excerpt = new BatchExcerpt();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final LogMarkEncoder markEncoder = new LogMarkEncoder();
-    /** The messages of the frame, which count for their queues once it is sent. */
-    private final TopicQueue[] runQueues = new TopicQueue[MAX_RUNS];
-    private final int[] runLengths = new int[MAX_RUNS];
-    private int runCount;
-    /** Position of the record in the reader, which the frames and pulls of a duty cycle share. */
-    private long readerPosition = NO_POSITION;
-    /** The record that was loaded last. */
-    private UnsafeBuffer buffer;
-    private int record;
-    private int recordLength;
-    private long recordPosition;
 
     public LogOrderReader(
         final BrokerContext ctx,
@@ -83,9 +69,8 @@ public final class LogOrderReader
     {
         this.commitLog = log;
         this.reader = log.newReader();
-        this.hotTail = hotTail;
+        this.writer = new BlockWriter(ctx, log, hotTail, this::dispatchPosition);
         this.publisher = publisher;
-        this.cache = publisher.budget().cache();
         this.prefetcher = prefetcher;
         this.damaged = damaged;
         this.topics = topics;
@@ -95,32 +80,35 @@ public final class LogOrderReader
         this.segmentLength = log.identity().segmentLength();
     }
 
-    void beginCycle()
-    {
-        readerPosition = NO_POSITION;
-    }
-
     /** Release the segment that was read last, between two cycles. */
     void release()
     {
         reader.release();
+        writer.release();
+    }
+
+    long dispatchPosition()
+    {
+        return dispatch.get();
     }
 
     /** As {@link PullSource#send}. */
     boolean send(final LogSource log, final long nowNs)
     {
-        final LogCursor cursor = log.cursor;
+        final LogStream stream = log.stream;
         final long endPosition = dispatch.get();
-        publisher.begin(log.pull);
-        runCount = 0;
         log.pull.prefetch.forgetIfOld(nowNs);
 
+        if (stream.hasRest())
+        {
+            return stream.sendRest(publisher, log.pull);
+        }
         if (log.pull.damagedPosition >= 0)
         {
             endAtDamage(log, endPosition);
             return false;
         }
-        if (reader.isRemoved(cursor.recordPosition))
+        if (reader.isRemoved(stream.recordPosition()))
         {
             passRemoved(log);
             return false;
@@ -129,42 +117,123 @@ public final class LogOrderReader
         {
             return false;
         }
-        if (0 != log.pull.partOffset)
+        if (log.longLength > 0)
         {
-            return sendPart(log, endPosition);
+            return sendLong(log, endPosition);
         }
-        if (cursor.hasMark && nowNs - log.nextMarkNs >= 0)
+        if (stream.isMarkDue && nowNs - log.nextMarkNs >= 0)
         {
             return sendMark(log, endPosition, nowNs);
         }
 
-        if (cursor.recordPosition < endPosition)
-        {
-            if (!log.pull.hasCredit())
-            {
-                log.pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
-                return false;
-            }
-            fillFrame(log, endPosition);
-        }
-        if (cursor.recordPosition >= endPosition)
+        final boolean isSent = stream.recordPosition() < endPosition && sendNext(log, endPosition);
+        if (stream.recordPosition() >= endPosition && !stream.hasRest())
         {
             log.pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
         }
-        return !publisher.isEmpty() && sendFrame(log, endPosition);
+        return isSent;
     }
 
-    /** A record of its own is verified before its first part. Each part of an entry needs the copy of its record. */
-    private boolean sendPart(final LogSource log, final long endPosition)
+    private boolean sendNext(final LogSource log, final long endPosition)
     {
-        final LogCursor cursor = log.cursor;
-        if (cursor.distance > 0 && !load(log, cursor.recordPosition, endPosition))
+        final PullSession pull = log.pull;
+        final LogStream stream = log.stream;
+        if (!pull.hasCredit())
+        {
+            pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
+            return false;
+        }
+        if (!isInMemory(log))
         {
             return false;
         }
-        publisher.add(cursor.position(), cursor.distance, cursor.distance > 0 ? copy() : NOT_COPIED, log.partedLength);
-        addRun(log.partedQueue, 1);
-        return sendFrame(log, endPosition);
+
+        prefetcher.stayAhead(pull, stream.recordPosition());
+        log.blockPosition = stream.position();
+        publisher.budget().onBytes(
+            writer.write(stream, pull.prefetch.end(), endPosition, pull.creditLimit - pull.sentBytes));
+        if (stream.hasRest())
+        {
+            count(log, stream.restLength());
+            return stream.sendRest(publisher, log.pull);
+        }
+        if (writer.longLength() > 0)
+        {
+            log.longLength = writer.longLength();
+            count(log, BlockLayout.HEADER_LENGTH + RecordLayout.HEADER_LENGTH);
+            return sendLong(log, endPosition);
+        }
+        if (writer.isStuck())
+        {
+            // This finds the reason. There may be none left, and then the next turn continues.
+            load(log, endPosition);
+        }
+        return false;
+    }
+
+    /** Send the next part of a long message. */
+    private boolean sendLong(final LogSource log, final long endPosition)
+    {
+        final long position = log.stream.recordPosition();
+        final long nextPosition = RecordLayout.nextPosition(position + log.longLength, segmentLength);
+        publisher.begin(log.pull);
+        publisher.add(position, 0, NOT_COPIED, log.longLength);
+        final boolean isSent = publisher.send(Math.min(nextPosition, endPosition), endPosition);
+        if (isSent && 0 == log.pull.partOffset)
+        {
+            log.longLength = 0;
+            log.stream.isMarkDue = false;
+            log.stream.start(nextPosition);
+        }
+        return isSent;
+    }
+
+    /** Count the messages of the records that start before an offset of the writer's block. */
+    private void count(final LogSource log, final int end)
+    {
+        final DirectBuffer block = writer.block();
+        int count = 0;
+        for (int record = BlockLayout.HEADER_LENGTH; record < end; record += RecordLayout.length(block, record))
+        {
+            final int type = RecordLayout.type(block, record);
+            if (RecordType.isBatch(type))
+            {
+                count += countEntries(block, record);
+            }
+            else if (RecordType.MESSAGE == type)
+            {
+                count += countRun(RecordLayout.topicId(block, record), RecordLayout.queueId(block, record), 1);
+            }
+        }
+        sentMessages.getAndAddRelease(count);
+        log.pull.session().activity.messages += count;
+    }
+
+    private int countEntries(final DirectBuffer block, final int record)
+    {
+        final int end = record + RecordLayout.length(block, record);
+        int entry = record + BatchLayout.FIRST_ENTRY_OFFSET + RecordLayout.propertiesLength(block, record);
+        int count = 0;
+        while (entry < end)
+        {
+            final int run = BatchLayout.countAlike(block, entry, end);
+            final int topicId = BatchLayout.topicId(block, record, entry);
+            count += countRun(topicId, BatchLayout.queueId(block, record, entry), run);
+            entry += run * BatchLayout.entryLength(block, entry);
+        }
+        return count;
+    }
+
+    /** Returns the count, or 0 if the topic was just deleted. */
+    private int countRun(final int topicId, final int queueId, final int count)
+    {
+        final TopicQueue queue = topics.queue(topicId, queueId);
+        if (null == queue)
+        {
+            return 0;
+        }
+        queue.sentMessages += count;
+        return count;
     }
 
     /** Continue at the start of the log if retention has removed only the records of other topics. */
@@ -178,11 +247,10 @@ public final class LogOrderReader
             return;
         }
 
-        log.cursor.recordPosition = startPosition;
-        log.cursor.distance = 0;
+        log.stream.start(startPosition);
         if (LogSource.Start.DONE != log.start)
         {
-            log.start = 0 == log.cursor.markTerm ? LogSource.Start.DONE : LogSource.Start.CHECK_NEXT;
+            log.start = 0 == log.stream.markTerm ? LogSource.Start.DONE : LogSource.Start.CHECK_NEXT;
         }
     }
 
@@ -195,7 +263,7 @@ public final class LogOrderReader
     /** A term loses no records, so a later record of the bookmark's term proves the bookmark. */
     private boolean checkNext(final LogSource log)
     {
-        if (0 != log.cursor.markTerm && term() != log.cursor.markTerm)
+        if (0 != log.stream.markTerm && term() != log.stream.markTerm)
         {
             expire(log);
         }
@@ -211,24 +279,24 @@ public final class LogOrderReader
     }
 
     /**
-     * Move the cursor past the bookmark. The same position and term mean the same log before them. A bookmark one byte
+     * Move the stream past the bookmark. The same position and term mean the same log before them. A bookmark one byte
      * before a record has the term of that record, so that the record before it may be damaged.
      */
     private boolean start(final LogSource log, final long endPosition)
     {
-        final LogCursor cursor = log.cursor;
-        if (cursor.recordPosition >= endPosition && LogSource.Start.CHECK_NEXT == log.start)
+        final LogStream stream = log.stream;
+        if (stream.recordPosition() >= endPosition && LogSource.Start.CHECK_NEXT == log.start)
         {
             log.pull.end(ErrorCode.OFFSET_NOT_AVAILABLE);
             return false;
         }
-        final long soughtPosition = Math.min(cursor.markPosition + 1, endPosition - 1);
+        final long soughtPosition = Math.min(stream.markPosition + 1, endPosition - 1);
         if (LogSource.Start.SEARCH == log.start)
         {
             prefetcher.awaitOne(log.pull, soughtPosition);
             return false;
         }
-        if (!load(log, cursor.recordPosition, endPosition))
+        if (!load(log, endPosition))
         {
             return false;
         }
@@ -239,31 +307,42 @@ public final class LogOrderReader
         if (nextRecordPosition() <= soughtPosition)
         {
             // The search has ended at the first of several records that were repaired since.
-            passRecord(cursor);
+            stream.start(nextRecordPosition());
             return false;
         }
-        if (term() != cursor.markTerm && LogSource.ANY_TERM != cursor.markTerm)
+        if (term() != stream.markTerm && LogSource.ANY_TERM != stream.markTerm)
         {
             log.pull.end(ErrorCode.OFFSET_MOVED);
             return false;
         }
 
-        cursor.markTerm = term();
+        stream.markTerm = term();
         log.start = LogSource.Start.DONE;
-        if (recordPosition > cursor.markPosition)
+        if (reader.position() <= stream.markPosition)
         {
-            return true;
-        }
-        cursor.distance = RecordType.isBatch(type()) ? BatchLayout.FIRST_ENTRY_OFFSET : recordLength;
-        while (cursor.distance < recordLength && cursor.position() <= cursor.markPosition)
-        {
-            cursor.distance += BatchLayout.entryLength(buffer, record + cursor.distance);
-        }
-        if (cursor.distance >= recordLength)
-        {
-            passRecord(cursor);
+            passBookmark(stream);
         }
         return true;
+    }
+
+    /** The reader is at the record that holds the bookmark. */
+    private void passBookmark(final LogStream stream)
+    {
+        final boolean isBatch = RecordType.isBatch(RecordLayout.type(reader.buffer(), reader.offset()));
+        int distance = isBatch ? BatchLayout.FIRST_ENTRY_OFFSET : reader.length();
+        while (distance < reader.length() && reader.position() + distance <= stream.markPosition)
+        {
+            distance += BatchLayout.entryLength(reader.buffer(), reader.offset() + distance);
+        }
+
+        if (distance < reader.length())
+        {
+            stream.start(reader.position(), distance);
+        }
+        else
+        {
+            stream.start(nextRecordPosition());
+        }
     }
 
     /** A bookmark without a term stands for the start of a segment. */
@@ -278,175 +357,11 @@ public final class LogOrderReader
         final long position = log.intactPosition;
         if (position < endPosition && !reader.isRemoved(position))
         {
-            final boolean isIntact = loadVerified(position) > 0;
+            final boolean isIntact = reader.verifiedAt(position) > 0;
             log.resumePosition = isIntact ? position - 1 : position;
             log.resumeTerm = isIntact ? term() : 0;
         }
         log.pull.end(ErrorCode.CORRUPT);
-    }
-
-    /** Afterwards the cursor is at the first message of the frame, and the next cursor after the frame. */
-    private void fillFrame(final LogSource log, final long endPosition)
-    {
-        final LogCursor next = log.next;
-        next.set(log.cursor);
-        prefetcher.stayAhead(log.pull, next.recordPosition);
-
-        while (next.recordPosition < endPosition && hasRoom() && load(log, next.recordPosition, endPosition) &&
-            (RecordType.isBatch(type()) ? takeEntries(log) : takeRecord(log)))
-        {
-            publisher.budget().onMessages(1);
-            passRecord(next);
-        }
-
-        if (publisher.isEmpty())
-        {
-            log.cursor.set(next);
-        }
-    }
-
-    /** Returns false if the frame has no room for the record. */
-    private boolean takeRecord(final LogSource log)
-    {
-        final int topicId = RecordLayout.topicId(buffer, record);
-        if (RecordType.MESSAGE == type() && log.wants(topicId))
-        {
-            return add(log, topicId, RecordLayout.queueId(buffer, record), recordLength, 1);
-        }
-        if (RecordType.LAST_VALUES == type() && log.wants(topicId))
-        {
-            return add(log, topicId, NO_QUEUE, recordLength, 1);
-        }
-
-        log.next.mark(recordPosition, term());
-        return true;
-    }
-
-    /** Returns false if the frame has no room for all remaining entries. */
-    private boolean takeEntries(final LogSource log)
-    {
-        final LogCursor next = log.next;
-        next.distance = Math.max(next.distance, BatchLayout.FIRST_ENTRY_OFFSET);
-        while (next.distance < recordLength)
-        {
-            final int entry = record + next.distance;
-            final int topicId = BatchLayout.topicId(buffer, record, entry);
-            if (!log.wants(topicId))
-            {
-                next.mark(next.position(), term());
-                next.distance += BatchLayout.entryLength(buffer, entry);
-                publisher.budget().onBytes(BatchLayout.FULL_HEADER_LENGTH);
-            }
-            else if (!hasRoom() || !takeEntry(log, topicId, entry))
-            {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Add an entry to the frame, with its neighbours if they form an excerpt. */
-    private boolean takeEntry(final LogSource log, final int topicId, final int entry)
-    {
-        excerpt.measure(
-            buffer, record, entry - record, BatchExcerpt.Scope.TOPIC,
-            MAX_RUNS - runCount, publisher.room(), publisher.creditLeft());
-        final int count = Math.max(1, excerpt.count());
-
-        final int queueId = BatchLayout.queueId(buffer, record, entry);
-        if (!add(log, topicId, queueId, BatchLayout.expandedLength(buffer, record, entry), count))
-        {
-            return false;
-        }
-        log.next.distance += count > 1 ? excerpt.entriesLength() : BatchLayout.entryLength(buffer, entry);
-        return true;
-    }
-
-    /** Count the messages of an excerpt for their queues. */
-    private void addRuns(final Topic topic, final int firstEntry, final int count)
-    {
-        int entry = firstEntry;
-        int queueId = BatchLayout.queueId(buffer, record, entry);
-        int runLength = 0;
-        for (int i = 0; i < count; i++, runLength++, entry += BatchLayout.entryLength(buffer, entry))
-        {
-            if (queueId != BatchLayout.queueId(buffer, record, entry))
-            {
-                addRun(topic.queue(queueId), runLength);
-                queueId = BatchLayout.queueId(buffer, record, entry);
-                runLength = 0;
-            }
-        }
-        addRun(topic.queue(queueId), runLength);
-    }
-
-    /** Add the message at the next cursor, or with a count above 1 the excerpt. */
-    private boolean add(final LogSource log, final int topicId, final int queueId, final int length, final int count)
-    {
-        final LogCursor next = log.next;
-        final Topic topic = topics.byId(topicId);
-        final TopicQueue queue = null == topic ? null : topic.queue(queueId);
-        if (publisher.isEmpty())
-        {
-            log.cursor.set(next);
-            log.partedLength = length;
-            log.partedQueue = queue;
-        }
-
-        final boolean isAdded = count > 1 ? publisher.add(next.position(), next.distance, copy(), excerpt) :
-            publisher.add(next.position(), next.distance, copy(), length);
-        if (isAdded)
-        {
-            publisher.budget().onMessages(1);
-            next.hasMark = false;
-            if (count > 1 && null != topic)
-            {
-                addRuns(topic, record + next.distance, count);
-            }
-            else
-            {
-                addRun(queue, 1);
-            }
-        }
-        return isAdded;
-    }
-
-    /** @param queue null if its topic was just deleted, or the record is no message. */
-    private void addRun(final TopicQueue queue, final int count)
-    {
-        if (null != queue)
-        {
-            runQueues[runCount] = queue;
-            runLengths[runCount++] = count;
-        }
-    }
-
-    private boolean hasRoom()
-    {
-        return publisher.hasRoom() && runCount < MAX_RUNS;
-    }
-
-    long dispatchPosition()
-    {
-        return dispatch.get();
-    }
-
-    private boolean sendFrame(final LogSource log, final long endPosition)
-    {
-        final boolean isSent = publisher.send(Math.min(log.next.position(), endPosition), endPosition);
-        if (isSent && 0 == log.pull.partOffset)
-        {
-            log.cursor.set(log.next);
-            int count = 0;
-            for (int i = 0; i < runCount; i++)
-            {
-                runQueues[i].sentMessages += runLengths[i];
-                count += runLengths[i];
-            }
-            sentMessages.getAndAddRelease(count);
-            log.pull.session().activity.messages += count;
-        }
-        return isSent;
     }
 
     private boolean sendMark(final LogSource log, final long endPosition, final long nowNs)
@@ -457,64 +372,54 @@ public final class LogOrderReader
             return false;
         }
 
-        final LogCursor cursor = log.cursor;
+        final LogStream stream = log.stream;
         final Link link = session.link();
         markEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
             .sessionId(session.id)
             .sequence(session.nextSendSequence++)
             .pullId(log.pull.id())
-            .term(cursor.markTerm)
-            .position(cursor.markPosition)
-            .lagBytes(Math.max(0, endPosition - cursor.position()));
+            .term(stream.markTerm)
+            .position(stream.markPosition)
+            .lagBytes(Math.max(0, endPosition - stream.position()));
         link.commit();
-        cursor.hasMark = false;
+        stream.isMarkDue = false;
         log.nextMarkNs = nowNs + MARK_INTERVAL_NS;
         return true;
     }
 
-    /** Read a record. If that fails, the pull waits or ends, but first sends the messages of its frame. */
-    private boolean load(final LogSource log, final long position, final long endPosition)
+    /** If the next record of the stream is not, the pull waits for the prefetcher. */
+    private boolean isInMemory(final LogSource log)
     {
-        if (position >= log.pull.prefetch.end() && position < hotTail.startPosition())
+        final long position = log.stream.recordPosition();
+        final boolean isInMemory = position < log.pull.prefetch.end() || position >= writer.hotPosition();
+        if (!isInMemory)
         {
-            if (publisher.isEmpty())
-            {
-                prefetcher.await(log.pull, position);
-            }
+            prefetcher.await(log.pull, position);
+        }
+        return isInMemory;
+    }
+
+    /** Read and verify the next record of the stream. If that fails, the pull waits or ends. */
+    private boolean load(final LogSource log, final long endPosition)
+    {
+        if (!isInMemory(log))
+        {
             return false;
         }
 
-        recordPosition = position;
-        recordLength = position == readerPosition || isHot(log, position) ?
-            loadInPlace(position) : loadVerified(position);
-        if (LogReader.DAMAGED == recordLength && publisher.isEmpty())
+        final long position = log.stream.recordPosition();
+        final int length = reader.verifiedAt(position);
+        publisher.budget().onBytes(Math.max(0, length));
+        if (LogReader.DAMAGED == length)
         {
             onDamage(log, position, endPosition);
         }
-        return recordLength > 0 && isGenuine(log);
-    }
-
-    private int loadInPlace(final long position)
-    {
-        final int length = position == readerPosition ? reader.length() : reader.at(position);
-        readerPosition = length > 0 ? position : NO_POSITION;
-        buffer = reader.buffer();
-        record = reader.offset();
-        return length;
-    }
-
-    private int loadVerified(final long position)
-    {
-        final int length = cache.verifiedAt(reader, position);
-        readerPosition = length > 0 && NOT_COPIED == cache.offset() ? position : NO_POSITION;
-        buffer = NOT_COPIED == cache.offset() ? reader.buffer() : cache.buffer();
-        record = NOT_COPIED == cache.offset() ? reader.offset() : cache.offset();
-        return length;
-    }
-
-    private int copy()
-    {
-        return cache.buffer() == buffer ? record : NOT_COPIED;
+        else if (log.stream.isImitation(position, length))
+        {
+            log.pull.end(ErrorCode.BOOKMARK_INVALID);
+            return false;
+        }
+        return length > 0;
     }
 
     private void onDamage(final LogSource log, final long position, final long endPosition)
@@ -538,41 +443,13 @@ public final class LogOrderReader
         }
     }
 
-    /** A record that spans the start of another one is an imitation. */
-    private boolean isGenuine(final LogSource log)
-    {
-        final long alignedPosition = log.alignedPosition;
-        final boolean isGenuine = recordPosition >= alignedPosition || recordPosition + recordLength <= alignedPosition;
-        if (!isGenuine && publisher.isEmpty())
-        {
-            log.pull.end(ErrorCode.BOOKMARK_INVALID);
-        }
-        return isGenuine;
-    }
-
-    private boolean isHot(final LogSource log, final long position)
-    {
-        return position >= log.alignedPosition && position >= hotTail.startPosition();
-    }
-
-    private void passRecord(final LogCursor cursor)
-    {
-        cursor.recordPosition = nextRecordPosition();
-        cursor.distance = 0;
-    }
-
     private long nextRecordPosition()
     {
-        return RecordLayout.nextPosition(recordPosition + recordLength, segmentLength);
-    }
-
-    private int type()
-    {
-        return RecordLayout.type(buffer, record);
+        return RecordLayout.nextPosition(reader.endPosition(), segmentLength);
     }
 
     private long term()
     {
-        return RecordLayout.term(buffer, record);
+        return RecordLayout.term(reader.buffer(), reader.offset());
     }
 }

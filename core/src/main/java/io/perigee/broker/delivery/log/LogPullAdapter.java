@@ -88,7 +88,7 @@ public final class LogPullAdapter
             return startAt(source, minPosition, 0);
         }
 
-        source.alignedPosition = endPosition;
+        source.stream.alignedPosition = endPosition;
         if (LATEST == frame.position())
         {
             return endPosition < term.readyPosition() ? ErrorCode.OFFSET_NOT_AVAILABLE :
@@ -142,8 +142,8 @@ public final class LogPullAdapter
         {
             pull.start = LogSource.Start.CHECK_NEXT;
         }
-        pull.cursor.recordPosition = position;
-        pull.cursor.mark(position, term);
+        pull.stream.start(position);
+        pull.stream.mark(position, term);
         return ErrorCode.OK;
     }
 }

@@ -56,7 +56,6 @@ public final class LogPulls
     /** Wake the waiting pulls if the log has grown, and at each tick: a mark may be due, or a right withdrawn. */
     public void beginCycle(final long nowNs)
     {
-        reader.beginCycle();
         if (!pulls.isEmpty() && (endPosition != dispatch.get() || nowNs - nextTickNs >= 0))
         {
             endPosition = dispatch.get();

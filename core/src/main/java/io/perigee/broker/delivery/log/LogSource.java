@@ -4,6 +4,8 @@ import io.perigee.broker.delivery.pull.PullAccess;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.Stretch;
+import io.perigee.broker.delivery.stream.LogStream;
+import io.perigee.broker.delivery.stream.StreamFilter;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -14,7 +16,7 @@ import org.agrona.collections.IntHashSet;
 import java.util.ArrayList;
 
 /** Whole topics in log order, and the progress of a pull in them. The {@link LogOrderReader} sends the messages. */
-final class LogSource implements PullSource
+final class LogSource implements PullSource, StreamFilter
 {
     /** As the term of a bookmark that the broker has chosen. */
     static final long ANY_TERM = -1;
@@ -36,17 +38,12 @@ final class LogSource implements PullSource
     }
 
     final PullSession pull;
-    /** After the frames that were sent. Until the start is done, its mark is the client's bookmark. */
-    final LogCursor cursor = new LogCursor();
-    /** After the frame that is being sent. */
-    final LogCursor next = new LogCursor();
-    /** Written by the prefetcher too, as is the cursor at the search. */
+    /** Until the start is done, its mark is the client's bookmark. */
+    final LogStream stream = new LogStream(this);
+    /** Written by the prefetcher too, as is the position of the stream at the search. */
     Start start = Start.DONE;
-    /**
-     * Records before this position are verified even in the hot tail, because a bookmark can point into a body that
-     * imitates one. It is the end of the log at the start of the pull; 0 from the start of the log.
-     */
-    long alignedPosition;
+    /** Where the current block of the stream starts. */
+    long blockPosition;
     /** The last term that the bookmark's log has in common with this one. */
     long lastSharedTerm = Long.MAX_VALUE;
     /** Of the first intact record after damage. Written by the prefetcher. */
@@ -54,9 +51,8 @@ final class LogSource implements PullSource
     /** The bookmark after the damage that has ended the pull; the position is 0 if there is none. */
     long resumePosition;
     long resumeTerm;
-    /** Of the message that is sent in parts. */
-    int partedLength;
-    TopicQueue partedQueue;
+    /** Of the message at the stream's position, if that is too long for a block; otherwise 0. */
+    int longLength;
     long nextMarkNs;
 
     private final LogOrderReader reader;
@@ -81,13 +77,13 @@ final class LogSource implements PullSource
     @Override
     public long position()
     {
-        return cursor.position();
+        return stream.hasRest() ? blockPosition : stream.position();
     }
 
     @Override
     public long sentOffset()
     {
-        return cursor.position();
+        return position();
     }
 
     @Override
@@ -117,9 +113,9 @@ final class LogSource implements PullSource
         {
             return stretch.addRecords(from);
         }
-        cursor.recordPosition = stretch.startAround(from);
+        stream.start(stretch.startAround(from));
         start = Start.CHECK;
-        return stretch.addRecords(cursor.recordPosition);
+        return stretch.addRecords(stream.recordPosition());
     }
 
     /** The client resumes at its bookmark. After damage, the first two offsets are the position and term of another. */
@@ -152,7 +148,8 @@ final class LogSource implements PullSource
         queues.forEach((queue) -> pull.session().activity.onTopic(queue.topicId()));
     }
 
-    boolean wants(final int topicId)
+    @Override
+    public boolean hasTopic(final int topicId)
     {
         return topicIds.contains(topicId);
     }
@@ -160,8 +157,8 @@ final class LogSource implements PullSource
     /** Whether the log holds all messages that are still to be sent. */
     boolean isComplete(final TopicTable topics)
     {
-        final long firstPosition = 0 == cursor.markTerm ? cursor.markPosition : cursor.markPosition + 1;
-        final long position = Start.DONE == start ? cursor.position() : firstPosition;
+        final long firstPosition = 0 == stream.markTerm ? stream.markPosition : stream.markPosition + 1;
+        final long position = Start.DONE == start ? stream.position() : firstPosition;
         boolean isComplete = true;
         for (int i = 0; i < queues.size() && isComplete; i++)
         {

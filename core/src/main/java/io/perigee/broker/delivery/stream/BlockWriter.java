@@ -24,12 +24,13 @@ import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
  * Writes the next block of a {@link LogStream}. Each record takes these steps:
  * <ol>
  * <li>It is verified, unless it lies in the {@link HotTail}, and copied to the end of the block.
- * <li>A record without a wanted message is dropped again. So is each record that is no message of a queue.
+ * <li>A record without a wanted message is dropped again, and moves the mark of the stream.
  * <li>A batch record with unwanted entries is replaced by excerpts, unless the reader may see all of it and it is
  *     shorter than they are.
  * <li>A message that is longer than a block leaves only a stub, at which its readers return the pull of its queue.
  * </ol>
- * A stream is <i>stuck</i> at a record that is damaged or removed. Pulls deal with those. Owned by the delivery agent.
+ * A stream is <i>stuck</i> at a record that is damaged, removed or an imitation, and in log order at a long message.
+ * Pulls deal with those. Owned by the delivery agent.
  */
 public final class BlockWriter
 {
@@ -56,6 +57,7 @@ public final class BlockWriter
     private int length;
     private int maxLength;
     private boolean isStuck;
+    private int longLength;
 
     /** @param changePosition as in {@link BlockLayout}. */
     public BlockWriter(
@@ -104,6 +106,7 @@ public final class BlockWriter
         length = BlockLayout.HEADER_LENGTH;
         maxLength = length + (int)Math.min(BlockLayout.MAX_LENGTH - length, credit);
         isStuck = false;
+        longLength = 0;
 
         boolean hasRoom = true;
         while (hasRoom && length < maxLength && stream.recordPosition < limit &&
@@ -144,27 +147,39 @@ public final class BlockWriter
         return isStuck;
     }
 
+    /** The length of the intact message at which that stream is stuck; 0 if it has another reason. */
+    public int longLength()
+    {
+        return longLength;
+    }
+
+    /** The last block, until the next one is written. The header of a long message is in place of its first record. */
+    public DirectBuffer block()
+    {
+        return block;
+    }
+
     /** Returns whether the stream has passed the record. */
     private boolean addRecord(final long position)
     {
-        final boolean isHot = position >= hotPosition();
+        final boolean isHot = position >= hotPosition() && position >= stream.alignedPosition;
         if (!reader.copy(position, RecordLayout.HEADER_LENGTH, block, length))
         {
             return onStuck();
         }
         final int recordLength = RecordLayout.length(block, length);
-        final int copyLength = recordLength > MAX_RECORD_LENGTH ? RecordLayout.HEADER_LENGTH : recordLength;
-        if (copyLength > BlockLayout.MAX_LENGTH - length)
+        if (!hasRoomFor(recordLength))
         {
             return false;
         }
-        if (!isHot && reader.verifiedAt(position) <= 0)
+        if (!isHot && (reader.verifiedAt(position) <= 0 || stream.isImitation(position, recordLength)))
         {
             return onStuck();
         }
 
-        final boolean mayBeWanted = isBatch() ? !isKnownToBeUnwanted(position) : isWantedMessage();
-        final boolean isMissing = mayBeWanted && !reader.copy(position, copyLength, block, length);
+        final boolean mayBeWanted = isBatch() ? !isKnownToBeUnwanted(position) : isWantedRecord();
+        final boolean isMissing =
+            mayBeWanted && recordLength <= MAX_RECORD_LENGTH && !reader.copy(position, recordLength, block, length);
         if (isHot && position < hotPosition())
         {
             // The copy may have come from the segment, without verification.
@@ -174,13 +189,25 @@ public final class BlockWriter
         {
             return onStuck();
         }
-        if (mayBeWanted && !keep(position, recordLength))
+        if (!mayBeWanted)
+        {
+            markRecord(position, recordLength);
+        }
+        else if (!keep(position, recordLength))
         {
             return false;
         }
         stream.recordPosition = RecordLayout.nextPosition(position + recordLength, segmentLength);
         stream.distance = 0;
         return true;
+    }
+
+    /** A long record needs room for its stub. In log order it has none, and is examined at the start of a block. */
+    private boolean hasRoomFor(final int recordLength)
+    {
+        final boolean hasStub = recordLength > MAX_RECORD_LENGTH && !stream.filter.isInLogOrder();
+        return BlockLayout.HEADER_LENGTH == length ||
+            (hasStub ? RecordLayout.HEADER_LENGTH : recordLength) <= BlockLayout.MAX_LENGTH - length;
     }
 
     /** Keep the record at the end of the block, its stub or its excerpts. Returns whether all had room. */
@@ -190,13 +217,26 @@ public final class BlockWriter
         {
             return addExcerpts(position, recordLength);
         }
+        if (recordLength > MAX_RECORD_LENGTH && stream.filter.isInLogOrder())
+        {
+            longLength = recordLength;
+            return onStuck();
+        }
         if (recordLength > MAX_RECORD_LENGTH)
         {
             makeStub();
         }
+        stream.isMarkDue = false;
         block.putLong(length + RecordLayout.DELIVERED_POSITION_OFFSET, position, ByteOrder.LITTLE_ENDIAN);
         length += RecordLayout.length(block, length);
         return true;
+    }
+
+    /** The mark of a batch record lies in its last entry. */
+    private void markRecord(final long position, final int recordLength)
+    {
+        final int distance = isBatch() ? recordLength - RecordLayout.ALIGNMENT : 0;
+        stream.mark(position + distance, RecordLayout.term(block, length));
     }
 
     private boolean isBatch()
@@ -204,10 +244,12 @@ public final class BlockWriter
         return RecordType.isBatch(RecordLayout.type(block, length));
     }
 
-    private boolean isWantedMessage()
+    private boolean isWantedRecord()
     {
-        return RecordType.MESSAGE == RecordLayout.type(block, length) &&
-            stream.filter.hasQueue(RecordLayout.topicId(block, length), RecordLayout.queueId(block, length));
+        final int type = RecordLayout.type(block, length);
+        final int topicId = RecordLayout.topicId(block, length);
+        return RecordType.MESSAGE == type ? stream.filter.hasQueue(topicId, RecordLayout.queueId(block, length)) :
+            RecordType.LAST_VALUES == type && stream.filter.isInLogOrder() && stream.filter.hasTopic(topicId);
     }
 
     private boolean isKnownToBeUnwanted(final long position)
@@ -289,6 +331,7 @@ public final class BlockWriter
         final int topicId = soleTopic(position, recordLength);
         if (MIXED != topicId && !stream.filter.hasTopic(topicId))
         {
+            markRecord(position, recordLength);
             return true;
         }
 
@@ -303,6 +346,8 @@ public final class BlockWriter
                 stream.distance = entry;
                 return false;
             }
+            stream.mark(position + entry, RecordLayout.term(batch, 0));
+            stream.isMarkDue = 0 == count;
             entry += passedLength;
         }
         return true;

@@ -1,5 +1,8 @@
 package io.perigee.broker.delivery.stream;
 
+import io.perigee.broker.delivery.pull.DeliverySession;
+import io.perigee.broker.delivery.pull.PullSession;
+import io.perigee.broker.delivery.pull.RecordPublisher;
 import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.BlockPartEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -15,6 +18,16 @@ public final class LogStream
 {
     public static final int PART_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + BlockPartEncoder.BLOCK_LENGTH + BlockPartEncoder.sliceHeaderLength();
+
+    /**
+     * The records before this position are verified even in the hot tail, because a start that a client has named can
+     * lie in a body that imitates a record. A true record ends here. It is 0 if the broker has chosen the start.
+     */
+    public long alignedPosition;
+    /** The <i>mark</i>: no message up to this position is left to send. It is due until a message follows it. */
+    public long markPosition;
+    public long markTerm;
+    public boolean isMarkDue;
 
     final StreamFilter filter;
     /** The next record, and the distance of its next entry; 0 before the record. */
@@ -39,10 +52,29 @@ public final class LogStream
     /** Continue at a record, and discard the rest of the current block. A reader sees a gap if that lies ahead. */
     public void start(final long position)
     {
+        start(position, 0);
+    }
+
+    /** The same at an entry of a batch record. */
+    public void start(final long position, final int entryDistance)
+    {
         recordPosition = position;
-        startPosition = position;
-        distance = 0;
+        distance = entryDistance;
+        startPosition = position();
         sentLength = length;
+    }
+
+    public void mark(final long position, final long term)
+    {
+        markPosition = position;
+        markTerm = term;
+        isMarkDue = true;
+    }
+
+    /** Whether a record spans the start of a true one. */
+    public boolean isImitation(final long position, final int recordLength)
+    {
+        return position < alignedPosition && position + recordLength > alignedPosition;
     }
 
     /** All wanted messages before this position are in the blocks so far. */
@@ -86,6 +118,22 @@ public final class LogStream
         sink.commit();
         sentLength += sliceLength;
         return sliceLength;
+    }
+
+    /** Send the rest of the block on the credit of a pull, as far as there is room. True if a frame was sent. */
+    public boolean sendRest(final RecordPublisher publisher, final PullSession pull)
+    {
+        final DeliverySession session = pull.session();
+        final long sentBytes = pull.sentBytes;
+        while (hasRest() && publisher.claim(session, frameLength(session.link())))
+        {
+            pull.sentBytes += sendFrame(session.link(), session.id, session.nextSendSequence++);
+        }
+        if (hasRest())
+        {
+            keepRest();
+        }
+        return pull.sentBytes > sentBytes;
     }
 
     /** The sink has no room for the rest, and the next block of any stream overwrites the writer's buffer. */

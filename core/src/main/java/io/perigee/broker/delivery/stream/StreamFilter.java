@@ -16,4 +16,10 @@ public interface StreamFilter
     {
         return hasTopic(topicId);
     }
+
+    /** Whether the reader has no pulls of queues. It then needs the LAST_VALUES records, and can use no stub. */
+    default boolean isInLogOrder()
+    {
+        return false;
+    }
 }

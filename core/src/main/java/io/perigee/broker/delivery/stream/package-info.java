@@ -1,4 +1,4 @@
 /**
- * The log stream: the log's own records, in blocks, for a session or for all hosts. This package names no pull.
+ * The log stream: the log's own records, in blocks, for a session or for all hosts.
  */
 package io.perigee.broker.delivery.stream;

@@ -10,12 +10,15 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.lowlatency.subscribe.stream.Block;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.BlockLayout;
+import io.perigee.protocol.BlockPartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LogMarkDecoder;
 import io.perigee.transport.FrameAction;
@@ -29,11 +32,22 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The delivery lane of a subscriber in log order: one pull for all topics, which continues at the bookmark. */
+/**
+ * The delivery lane of a subscriber in log order: one pull for all topics, which continues at the bookmark. Its records
+ * arrive in {@linkplain BlockLayout blocks}, and a longer one in the frames of a pull. The last part of a block stays
+ * in the transport until all messages of the block are handed out.
+ */
 public final class LogStream extends PullStream<PullCursor>
 {
+    private enum BlockState
+    {
+        NONE, PARTIAL, COMPLETE
+    }
+
     private static final long MIN_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A poll reads so many frames more than for queues, so that it can complete a block in Ethernet's datagrams. */
+    private static final int FRAMES_PER_BLOCK = 64;
 
     private final ClientContext context;
     private final SubscriberTopics topics;
@@ -47,6 +61,8 @@ public final class LogStream extends PullStream<PullCursor>
     private final long startPosition;
     private final int creditBytes;
     private final LogMarkDecoder markDecoder = new LogMarkDecoder();
+    private final BlockPartDecoder partDecoder = new BlockPartDecoder();
+    private final Block block = new Block();
     private final RecordView view = new RecordView();
 
     /** Null if the reader needs only messages. */
@@ -54,6 +70,7 @@ public final class LogStream extends PullStream<PullCursor>
     private Bookmark afterDamage;
     private long pullCount;
     private boolean isConfirmed;
+    private BlockState blockState = BlockState.NONE;
     private long lagBytes = -1;
     private long nowNs;
     private long retryNs;
@@ -105,7 +122,7 @@ public final class LogStream extends PullStream<PullCursor>
     {
         nowNs = newNowNs;
         invoker.beginPoll(handler, limit);
-        session.poll(nowNs, QueueStream.frameLimit(limit));
+        session.poll(nowNs, QueueStream.frameLimit(limit) + FRAMES_PER_BLOCK);
         invoker.endPoll();
         if (log.pull().isCreditDue())
         {
@@ -168,11 +185,50 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     FrameAction onOtherFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        if (LogMarkDecoder.TEMPLATE_ID != templateId)
+        return switch (templateId)
         {
-            return refuseFrame(templateId);
+            case BlockPartDecoder.TEMPLATE_ID -> onBlockPart(buffer, offset);
+            case LogMarkDecoder.TEMPLATE_ID -> onMark(buffer, offset);
+            default -> refuseFrame(templateId);
+        };
+    }
+
+    /** A session has one pull at a time, and its blocks follow the mark that confirms it. */
+    private FrameAction onBlockPart(final DirectBuffer buffer, final int offset)
+    {
+        partDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        if (!isConfirmed)
+        {
+            return FrameAction.CONTINUE;
+        }
+        if (BlockState.PARTIAL == blockState && 0 == partDecoder.blockOffset())
+        {
+            // The block before this one was not valid, and its messages must not be skipped.
+            return refuseFrame(BlockPartDecoder.TEMPLATE_ID);
+        }
+        if (BlockState.COMPLETE != blockState && !block.add(partDecoder))
+        {
+            blockState = BlockState.PARTIAL;
+            return FrameAction.CONTINUE;
         }
 
+        final DirectBuffer records = block.buffer();
+        final int length = BlockLayout.length(records);
+        final FrameAction refusal =
+            readRecords(log, records, BlockLayout.HEADER_LENGTH, length - BlockLayout.HEADER_LENGTH);
+        blockState = isConfirmed && FrameAction.ABORT == refusal ? BlockState.COMPLETE : BlockState.NONE;
+        if (FrameAction.CONTINUE != refusal || !isConfirmed)
+        {
+            return refusal;
+        }
+
+        log.pull().onConsumed(BlockLayout.HEADER_LENGTH);
+        onProgress(BlockLayout.changePosition(records) - BlockLayout.endPosition(records));
+        return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
+    }
+
+    private FrameAction onMark(final DirectBuffer buffer, final int offset)
+    {
         markDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         if (markDecoder.pullId() != log.pull().id())
         {
@@ -195,17 +251,13 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     FrameAction onRecord(final PullCursor queue, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (RecordType.BATCH == RecordLayout.type(buffer, offset))
+        final FrameAction action = RecordType.isBatch(RecordLayout.type(buffer, offset)) ?
+            onExcerpt(queue, buffer, offset, length) : onSingle(buffer, offset, length);
+        if (FrameAction.CONTINUE == action)
         {
-            return onExcerpt(queue, buffer, offset, length);
+            log.pull().onConsumed(length);
         }
-
-        view.wrap(buffer, offset);
-        if (RecordType.LAST_VALUES == view.type())
-        {
-            return onLimits(length) ? FrameAction.CONTINUE : FrameAction.ABORT;
-        }
-        return onMessage(view, view.position(), view.term(), length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+        return action;
     }
 
     @Override
@@ -227,9 +279,7 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     void onProgress(final PullCursor queue, final int suggestedBrokerId)
     {
-        pauseNs = MIN_RETRY_NS;
-        lagBytes = log.maxOffset() - log.position().nextOffset();
-        Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+        onProgress(log.maxOffset() - log.position().nextOffset());
     }
 
     @Override
@@ -292,6 +342,21 @@ public final class LogStream extends PullStream<PullCursor>
         }
     }
 
+    private void onProgress(final long newLagBytes)
+    {
+        pauseNs = MIN_RETRY_NS;
+        lagBytes = Math.max(0, newLagBytes);
+        Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+    }
+
+    private FrameAction onSingle(final DirectBuffer buffer, final int offset, final int length)
+    {
+        view.wrap(buffer, offset);
+        final boolean isDone = RecordType.LAST_VALUES == view.type() ?
+            onLimits(length) : onMessage(view, view.position(), view.term(), length);
+        return isDone ? FrameAction.CONTINUE : FrameAction.ABORT;
+    }
+
     /** Returns false if the message must come again. During the handler's call the bookmark includes it. */
     private boolean onMessage(final RecordView message, final long position, final long term, final int length)
     {
@@ -313,8 +378,6 @@ public final class LogStream extends PullStream<PullCursor>
         {
             progress.onMark(position, term);
         }
-
-        log.pull().onConsumed(length);
         return true;
     }
 
@@ -331,7 +394,6 @@ public final class LogStream extends PullStream<PullCursor>
             limitsHandler.onMessage(view);
         }
         progress.onMark(view.position(), view.term());
-        log.pull().onConsumed(length);
         return true;
     }
 
@@ -352,6 +414,7 @@ public final class LogStream extends PullStream<PullCursor>
     {
         log.pull().end();
         isConfirmed = false;
+        blockState = BlockState.NONE;
         lagBytes = -1;
     }
 }

@@ -223,8 +223,30 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         }
 
         final int total = recordsDecoder.recordsLength();
+        final FrameAction refusal = readRecords(queue, buffer, begin, total);
+        if (FrameAction.CONTINUE != refusal || queue.pull().id() != pullId)
+        {
+            return refusal;
+        }
+
+        if (invoker.holdsPosition(queue) && recordsDecoder.nextQueueOffset() > queue.position().nextOffset())
+        {
+            resumeOffset = total;
+            return FrameAction.ABORT;
+        }
+        queue.onReadTo(recordsDecoder.nextQueueOffset());
+        queue.maxOffset(recordsDecoder.maxQueueOffset());
+        onProgress(queue, recordsDecoder.suggestedBrokerId());
+        return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
+    }
+
+    /** Hand out consecutive records. Unless this returns CONTINUE, the next call resumes where it has stopped. */
+    FrameAction readRecords(final C queue, final DirectBuffer buffer, final int begin, final int total)
+    {
+        final long pullId = queue.pull().id();
         int position = resumeOffset;
-        while (position < total)
+        // If the handler moves the queue, the rest does not matter.
+        while (position < total && queue.pull().id() == pullId)
         {
             final int length = RecordView.check(buffer, begin + position, total - position);
             final FrameAction refusal = RecordView.INVALID == length ?
@@ -234,25 +256,10 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
                 resumeOffset = position;
                 return refusal;
             }
-            if (queue.pull().id() != pullId)
-            {
-                // The handler has moved the queue: the rest of the frame does not matter.
-                resumeOffset = 0;
-                return FrameAction.CONTINUE;
-            }
             position += length;
         }
-
-        if (invoker.holdsPosition(queue) && recordsDecoder.nextQueueOffset() > queue.position().nextOffset())
-        {
-            resumeOffset = total;
-            return FrameAction.ABORT;
-        }
         resumeOffset = 0;
-        queue.onReadTo(recordsDecoder.nextQueueOffset());
-        queue.maxOffset(recordsDecoder.maxQueueOffset());
-        onProgress(queue, recordsDecoder.suggestedBrokerId());
-        return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
+        return FrameAction.CONTINUE;
     }
 
     /** Returns CONTINUE if the message was handed out now or before, or has another tag. */
