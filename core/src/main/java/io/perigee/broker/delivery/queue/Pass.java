@@ -12,7 +12,6 @@ import io.perigee.protocol.PassFrames.Source;
 import io.perigee.protocol.PassFrames.Window;
 import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PullEndEncoder;
-import io.perigee.transport.Link;
 import org.agrona.collections.IntArrayList;
 
 /**
@@ -146,13 +145,12 @@ final class Pass implements PullSource
             pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
             return false;
         }
-        final Link link = session.link();
         if (State.ENDING == state)
         {
             stream.start(stream.recordPosition());
             if (passes.publisher.claim(session, LogStream.PART_HEADER_LENGTH))
             {
-                stream.sendFrame(link, session.id, session.nextSendSequence++);
+                stream.sendFrame(session.link(), session.id, session.nextSendSequence++);
                 transition(State.ENDED);
             }
             return false;
@@ -161,17 +159,7 @@ final class Pass implements PullSource
         {
             write(nowNs);
         }
-
-        final long sentBytes = pull.sentBytes;
-        while (stream.hasRest() && passes.publisher.claim(session, stream.frameLength(link)))
-        {
-            pull.sentBytes += stream.sendFrame(link, session.id, session.nextSendSequence++);
-        }
-        if (stream.hasRest())
-        {
-            stream.keepRest();
-        }
-        return pull.sentBytes > sentBytes;
+        return stream.sendRest(passes.publisher, pull);
     }
 
     /** A stream in memory is live: the short turns of late pulls would not let many streams return from a lag. */
