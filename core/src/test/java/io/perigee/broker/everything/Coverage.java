@@ -25,7 +25,7 @@ public record Coverage(ToLongFunction<String> runs)
 
     public List<String> missing()
     {
-        return Stream.of(Feature.values()).filter(Feature::isDrawn)
+        return Stream.of(Feature.values())
             .flatMap((feature) -> Stream.of(FaultKind.values()).map((fault) -> pair(feature, fault)))
             .filter((pair) -> 0 == runs.applyAsLong(pair)).toList();
     }

@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EverythingSimulationTest
 {
-    private static final int STREAM_SEEDS = 8;
     private static final int AIMED_SEEDS = 20;
 
     /** The step is measured 1 ms too small, and a message follows the start within that millisecond. */
@@ -140,17 +139,6 @@ class EverythingSimulationTest
             run.run();
             return run.pairs().contains(Coverage.pair(feature, FaultKind.CRASH));
         }));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"LATE_STREAM", "PROCESS_STREAM", "CLASSIC_STREAM", "SHARED_STREAM"})
-    void shouldKeepItsPromisesWithEachLogStream(final Feature feature)
-    {
-        for (long seed = 1; seed <= STREAM_SEEDS; seed++)
-        {
-            assertDoesNotThrow(new EverythingRun(Plan.draw(seed, List.of(feature), false), null)::run,
-                "replay: scripts/faultlab everything --events --with " + feature + " --seeds 1 --seed " + seed);
-        }
     }
 
     @Test

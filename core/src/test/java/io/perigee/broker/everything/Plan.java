@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 public record Plan(
     long seed, Topology topology, FrameLength frames, Cores cores, Set<Feature> features, Set<FaultKind> faults)
 {
-    private static final double FEATURE_SHARE = 0.14;
     /** Runs with twice the features and only faults that weaken no promise. In nearly all others some fault does. */
     private static final double STRICT_SHARE = 0.15;
 
@@ -55,8 +54,7 @@ public record Plan(
         final boolean isStrict = wanted.isEmpty() && source.random("strict").nextDouble() < STRICT_SHARE;
         final int factor = isStrict ? 2 : 1;
         final Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= factor * FEATURE_SHARE);
-        features.removeIf((each) -> !each.isDrawn() && !wanted.contains(each));
+        features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= factor * each.share());
         final Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
         faults.removeIf((each) -> lot.applyAsDouble(each) >= factor * each.share(topology) ||
             isStrict && !each.risks().isEmpty());

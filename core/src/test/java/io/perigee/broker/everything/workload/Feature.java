@@ -119,10 +119,14 @@ public enum Feature
         this.factory = factory;
     }
 
-    /** The loads of the log streams make a run several times longer, so only a run that names them has them. */
-    public boolean isDrawn()
+    /** The share of the seeds that draw it. The loads of the log streams make a run several times longer. */
+    public double share()
     {
-        return LATE_STREAM != this && PROCESS_STREAM != this && CLASSIC_STREAM != this && SHARED_STREAM != this;
+        return switch (this)
+        {
+            case LATE_STREAM, PROCESS_STREAM, CLASSIC_STREAM, SHARED_STREAM -> 0.05;
+            default -> 0.14;
+        };
     }
 
     /** The progress of the first workload counts as a use of the feature. */
