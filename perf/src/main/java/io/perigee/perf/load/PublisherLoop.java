@@ -226,7 +226,9 @@ final class PublisherLoop implements Runnable
         load(LoadSettings.MAX_RATE, fullNs, 0);
         sampling = new Sampling(step);
         load(isBurst ? LIGHT_RATE : rate, 0 == fullNs ? step.get(LoadKey.WARMUP_NS) : fullNs / 10, 0);
+        sampling = new Sampling(step.copy().with(LoadKey.RATE, LoadSettings.MAX_RATE));
         load(LoadSettings.MAX_RATE, 0, step.get(LoadKey.BACKLOG));
+        sampling = new Sampling(step);
         progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
 
         awaitPhase(Phase.MEASURE);
