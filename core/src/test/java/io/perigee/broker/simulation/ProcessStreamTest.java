@@ -64,17 +64,19 @@ class ProcessStreamTest extends StreamFixture
     }
 
     @Test
-    void shouldOpenNoFurtherSessionForSubscribersThatPollRarely()
+    void shouldShareTheStreamOfSubscribersThatPollRarely()
     {
         host.subscribe().limit = 1_000;
         host.subscribe().limit = 1_000;
         host.member.intervalMs = 20;
-
         flow(2_000, 4, this::keyed);
+        final int ownMessages = host.ownMessages;
+
+        flow(1_000, 4, this::keyed);
 
         host.readers.forEach((reader) -> reader.assertReceived(sent));
-        assertTrue(host.ownMessages > sent.size());
-        assertEquals(Set.of(), host.processSessionIds);
+        assertEquals(1, host.processSessionIds.size());
+        assertEquals(ownMessages, host.ownMessages);
     }
 
     @Test

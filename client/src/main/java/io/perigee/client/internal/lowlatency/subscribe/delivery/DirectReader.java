@@ -51,7 +51,7 @@ import static io.perigee.protocol.PassFrames.Source.WINDOW;
  * The first three changes go by position, and the pulls notice nothing. The last one returns all pulls, and the broker
  * hands them over again, so it never has to trust a position of a client.
  * <p>
- * Only the own stream waits for its reader. So a subscriber that <i>polls rarely</i> does not leave it.
+ * The window and the shared stream wait for no reader. So a subscriber that <i>polls rarely</i> does not join them.
  */
 public final class DirectReader
 {
@@ -264,23 +264,23 @@ public final class DirectReader
             (delivery.takesMessages() || 0 == delivery.invoker().delivered()));
     }
 
-    private boolean mayLeaveOwnStream()
+    private boolean mayJoin(final Source next)
     {
-        return rareNs <= 0 || window.isAskedFor();
+        return rareNs <= 0 || PROCESS_STREAM == next || window.isAskedFor();
     }
 
     private void chooseSource()
     {
-        if (0 == pulls.size() || !mayLeaveOwnStream() || !pulls.isReading())
+        if (0 == pulls.size() || !pulls.isReading())
         {
             return;
         }
         final long position = blocks.position();
-        if (null != window.reader() && window.reader().isNearEnd(position))
+        if (null != window.reader() && mayJoin(WINDOW) && window.reader().isNearEnd(position))
         {
             transition(WINDOW, position);
         }
-        else if (common.tryJoin(position, nowNs))
+        else if (mayJoin(common.source()) && common.tryJoin(position, nowNs))
         {
             transition(common.source(), position);
             for (final QueueSubscription queue : topics.queues())
@@ -366,7 +366,7 @@ public final class DirectReader
         if (OWN_STREAM == source && !blocks.isInBlock() && blocks.block().add(part))
         {
             blocks.begin();
-            if (mayLeaveOwnStream())
+            if (mayJoin(common.source()))
             {
                 common.onOwnBlock(BlockLayout.lagBytes(blocks.block().buffer()), nowNs);
             }
