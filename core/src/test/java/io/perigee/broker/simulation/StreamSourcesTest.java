@@ -55,6 +55,23 @@ class StreamSourcesTest extends StreamFixture
     }
 
     @Test
+    void shouldStreamFewMessagesIfTheyAreLong()
+    {
+        clientSettings = clientSettings.andThen((ctx) -> ctx.maxMessageLengthBytes(4_096));
+        startBroker(Source.OWN_STREAM, (ctx) -> ctx.set(BrokerContext.MAX_MESSAGE_LENGTH, 4_096)
+            .journal().set(JournalContext.SEGMENT_LENGTH, 1024 * 1024));
+        final Host host = new Host();
+        final Reader reader = host.subscribe();
+        flow(SETTLE_MS, 1, (i) -> own(2, i + "x".repeat(2_048)));
+        host.resetCounts();
+
+        flow(100, 1, (i) -> own(2, i + "x".repeat(2_048)));
+
+        reader.assertReceived(sent);
+        assertEquals(List.of(0, 100), List.of(host.pulledMessages, host.ownMessages));
+    }
+
+    @Test
     void shouldSendAMemberOnlyExcerptsWithItsQueues()
     {
         startBroker(Source.OWN_STREAM);

@@ -84,6 +84,7 @@ public final class Passes
     private long endPosition;
     private long checkedChange;
     private long reviewedMessages;
+    private long reviewedPosition;
     private long reviewNs;
 
     /**
@@ -166,11 +167,13 @@ public final class Passes
         {
             reviewNs = nowNs;
             final long messageCount = logMessages.getAsLong() - reviewedMessages;
+            final long minCount = LogShare.minCount(largeShare, messageCount, endPosition - reviewedPosition);
             reviewedMessages += messageCount;
+            reviewedPosition = endPosition;
             // A pause of the log changes nothing, so the next burst is served as the last one was.
             for (int i = 0; i < passes.size() && messageCount > 0; i++)
             {
-                review(passes.get(i), messageCount, nowNs);
+                review(passes.get(i), minCount, nowNs);
             }
         }
     }
@@ -505,13 +508,13 @@ public final class Passes
         }
     }
 
-    private void review(final Pass pass, final long logMessageCount, final long nowNs)
+    private void review(final Pass pass, final long minCount, final long nowNs)
     {
         for (int i = 0; i < pass.cursors.size(); i++)
         {
             pass.share.count(pass.cursors.get(i));
         }
-        pass.share.review(largeShare.applyAsLong(logMessageCount));
+        pass.share.review(minCount);
         final boolean isLate = Pass.State.STREAMING == pass.state() && !pass.pull.hasCaughtUp;
         if (pass.cursors.isEmpty() || isLate || !pass.share.isSmall() || hasAskedForWindow(pass) ||
             Source.SHARED_STREAM == pass.source)
