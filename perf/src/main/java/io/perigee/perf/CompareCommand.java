@@ -40,7 +40,8 @@ final class CompareCommand implements Callable<Integer>
         description = "measure the same loads beside Aeron, Kafka, RocketMQ and NATS instead; --rows then takes " +
         "sync-latency, async-latency, durable, topics, fan-out and replay, each also with -udp; " +
         "placed-latency, durable-2k-udp, durable-lasting, replay-warm, sync-latency-classic, durable-classic, " +
-        "topics-classic, fan-out-process-udp, fan-out-shared-udp, fan-out-latency-udp, fan-out-classic, " +
+        "topics-classic, fan-out-process-udp, fan-out-shared-udp, fan-out-mdc-udp, fan-out-latency-udp, " +
+        "fan-out-classic, " +
         "raft and cold. NATS needs nats-server 2.10.")
     private boolean isPeers;
 
