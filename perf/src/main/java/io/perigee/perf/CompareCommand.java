@@ -41,8 +41,7 @@ final class CompareCommand implements Callable<Integer>
         "sync-latency, async-latency, durable, topics, fan-out and replay, each also with -udp; " +
         "placed-latency, durable-2k-udp, durable-lasting, replay-warm, sync-latency-classic, durable-classic, " +
         "topics-classic, fan-out-process-udp, fan-out-shared-udp, fan-out-mdc-udp, fan-out-latency-udp, " +
-        "fan-out-classic, " +
-        "raft and cold. NATS needs nats-server 2.10.")
+        "fan-out-classic, raft and cold. NATS needs nats-server 2.10.")
     private boolean isPeers;
 
     @Option(names = "--baseline", paramLabel = "DIR",
