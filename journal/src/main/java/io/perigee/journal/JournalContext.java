@@ -61,7 +61,7 @@ public final class JournalContext extends Settings<JournalContext>
         "perigee.journal.accept.loss.from", "-1", "-1", "1000000g",
         "Position from which on the log is given up, if a start finds it damaged exactly there; -1 for none.");
     public static final Setting<DirectIo> DIRECT_IO = choice("perigee.journal.direct.io", DirectIo.ON,
-        "Whether segments are written past the page cache, where the file system can do that.");
+        "Whether segments are written past the page cache, where the file system can. Async flush caches its records.");
 
     /** Name of the broker; a directory of another broker is refused. Empty to open any directory. */
     public static final Setting<String> BROKER_NAME = internal("");

@@ -91,7 +91,7 @@ public final class LogFlusher implements AutoCloseable
         }
     }
 
-    /** Keep all pages in the page cache for late readers. That makes a force slower, so nobody should wait for one. */
+    /** Keep all pages in the page cache for late readers. That makes each force slower. */
     public void cacheAll()
     {
         cachesAll = true;

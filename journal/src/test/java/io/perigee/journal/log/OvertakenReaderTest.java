@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +45,24 @@ class OvertakenReaderTest
         storageIo.beforeWrite = () -> {};
         checkAll();
         assertTrue(checks > 3, checks + " checks");
+    }
+
+    /** Only the writes past the page cache have the hook. */
+    @Test
+    void shouldWriteThroughThePageCacheForAllLateReadersOnRequest()
+    {
+        final AtomicInteger directWrites = new AtomicInteger();
+        fixture.append(0, PAYLOAD_LENGTH);
+        storageIo.beforeWrite = directWrites::incrementAndGet;
+        fixture.force();
+        assertEquals(1, directWrites.get());
+
+        fixture.log.flusher().cacheAll();
+        fixture.append(1, PAYLOAD_LENGTH);
+        fixture.force();
+
+        assertEquals(1, directWrites.get());
+        assertEquals(fixture.appender.appendPosition(), fixture.log.flusher().forcedPosition());
     }
 
     private void fill()
