@@ -67,10 +67,6 @@ public final class Flusher implements Duty
         this.intervalNs = ctx.get(FLUSH_INTERVAL);
         this.urgentLength = ctx.journal().get(SEGMENT_LENGTH) / URGENT_DIVISOR;
         durable.reset(logFlusher.forcedPosition());
-        if (!isSync)
-        {
-            logFlusher.cacheAll();
-        }
     }
 
     @Override
@@ -108,6 +104,7 @@ public final class Flusher implements Duty
             return 0;
         }
         nextFlushNs = nowNs + intervalNs;
+        logFlusher.cacheAll(!isSync && 0 == replica.requiredSlaves);
         logFlusher.force(appendPosition);
         tracer.onDurable(appendPosition);
         durable.set(appendPosition);

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * Makes the log durable. Owned by the flusher agent. A force has these steps for each segment that it covers:
  * <ol>
  * <li>Whole pages are written from the {@link TailWindow} to the segment. They stay in the page cache while
- *     readers are behind the window, or {@linkplain #cacheAll() always}.
+ *     readers are behind the window, or {@linkplain #cacheAll always}.
  * <li>The window may reuse the written range.
  * <li>The segment is forced, and the forced position advances.
  * </ol>
@@ -91,10 +91,10 @@ public final class LogFlusher implements AutoCloseable
         }
     }
 
-    /** Keep all pages in the page cache for late readers. That makes each force slower. */
-    public void cacheAll()
+    /** Whether all pages stay in the page cache for late readers. That makes a force slower, so no send should wait. */
+    public void cacheAll(final boolean isWanted)
     {
-        cachesAll = true;
+        cachesAll = isWanted;
     }
 
     /** End of the durable log. */

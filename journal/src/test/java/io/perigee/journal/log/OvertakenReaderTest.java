@@ -57,7 +57,7 @@ class OvertakenReaderTest
         fixture.force();
         assertEquals(1, directWrites.get());
 
-        fixture.log.flusher().cacheAll();
+        fixture.log.flusher().cacheAll(true);
         fixture.append(1, PAYLOAD_LENGTH);
         fixture.force();
 
