@@ -128,6 +128,7 @@ final class AeronConnection implements AutoCloseable
         runner.start(
             new Conductor(isDriverOurs ?
                 () -> checkDirectory(errorHandler, lostHandler) : () -> checkHeartbeat(errorHandler, lostHandler)),
+            () -> !connecting.isEmpty(),
             (throwable) -> onError(throwable, errorHandler, lostHandler));
     }
 
@@ -358,6 +359,7 @@ final class AeronConnection implements AutoCloseable
     {
         users.add(link);
         connecting.add(link);
+        runner.wake();
     }
 
     /**

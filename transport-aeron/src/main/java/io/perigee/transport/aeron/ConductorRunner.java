@@ -10,6 +10,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Runs the conductor of one Aeron client: on a thread of its own, or in the calls of its links.
  */
@@ -37,7 +39,8 @@ abstract class ConductorRunner
         return runner;
     }
 
-    abstract void start(Agent conductor, ErrorHandler errorHandler);
+    /** @param isConnecting whether the conductor has steps to take that nothing wakes it for. */
+    abstract void start(Agent conductor, BooleanSupplier isConnecting, ErrorHandler errorHandler);
 
     /** The conductor has work. Any thread. */
     abstract void wake();
@@ -48,16 +51,18 @@ abstract class ConductorRunner
     private static final class OnThread extends ConductorRunner
     {
         private final Waiter waiter;
+        private BooleanSupplier hasSteps;
         private AgentRunner runner;
 
         OnThread(final WaitPlan plan)
         {
-            waiter = new Waiter(plan);
+            waiter = new Waiter(() -> hasSteps.getAsBoolean() ? WaitPlan.CONTROL : plan);
         }
 
         @Override
-        void start(final Agent conductor, final ErrorHandler errorHandler)
+        void start(final Agent conductor, final BooleanSupplier isConnecting, final ErrorHandler errorHandler)
         {
+            hasSteps = isConnecting;
             runner = new AgentRunner(waiter, errorHandler, null, conductor);
             AgentRunner.startOnThread(runner, (task) -> SharedThread.create(conductor.roleName(), task));
         }
@@ -87,7 +92,7 @@ abstract class ConductorRunner
         }
 
         @Override
-        void start(final Agent conductor, final ErrorHandler errorHandler)
+        void start(final Agent conductor, final BooleanSupplier isConnecting, final ErrorHandler errorHandler)
         {
             invoker = new AgentInvoker(errorHandler, null, conductor);
             driver.attach(invoker);

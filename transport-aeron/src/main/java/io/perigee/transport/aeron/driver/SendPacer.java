@@ -43,6 +43,7 @@ final class SendPacer implements Pacer
     /** Of the image that was read last; null before that. */
     private ReceiverWindows.Window window;
     private long windowId;
+    private long readPosition;
 
     SendPacer(final DriverSockets sockets, final ReceiverWindows windows, final NanoClock clock)
     {
@@ -125,6 +126,7 @@ final class SendPacer implements Pacer
     @Override
     public boolean onEmptyPoll()
     {
+        reportIfDue(); // The conductor may have missed the last frames.
         isServedByOthers = windows.count() >= QuietStreams.MANY_STREAMS && takeVisits() > ENOUGH_VISITS;
         if (isServedByOthers)
         {
@@ -160,7 +162,13 @@ final class SendPacer implements Pacer
             windowId = imageId;
             window = windows.find(imageId);
         }
-        if (null != window && window.takeDue(position))
+        readPosition = position;
+        reportIfDue();
+    }
+
+    private void reportIfDue()
+    {
+        if (null != window && window.takeDue(readPosition))
         {
             sockets.onReportDue();
         }
