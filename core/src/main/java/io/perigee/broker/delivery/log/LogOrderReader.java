@@ -241,7 +241,7 @@ public final class LogOrderReader
     {
         // The queues are trimmed before the start moves, so the start is read first.
         final long startPosition = commitLog.minPosition();
-        if (!log.isComplete(topics))
+        if (!log.isComplete(topics) || log.longLength > 0)
         {
             expire(log);
             return;
@@ -387,7 +387,7 @@ public final class LogOrderReader
         return true;
     }
 
-    /** If the next record of the stream is not, the pull waits for the prefetcher. */
+    /** If the next record of the stream is not in memory, the pull waits for the prefetcher. */
     private boolean isInMemory(final LogSource log)
     {
         final long position = log.stream.recordPosition();

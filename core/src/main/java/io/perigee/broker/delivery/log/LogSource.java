@@ -93,6 +93,12 @@ final class LogSource implements PullSource, StreamFilter
     }
 
     @Override
+    public boolean standsAlone()
+    {
+        return true;
+    }
+
+    @Override
     public boolean isInLogOrder()
     {
         return true;

@@ -205,7 +205,7 @@ public final class BlockWriter
     /** A long record needs room for its stub. In log order it has none, and is examined at the start of a block. */
     private boolean hasRoomFor(final int recordLength)
     {
-        final boolean hasStub = recordLength > MAX_RECORD_LENGTH && !stream.filter.isInLogOrder();
+        final boolean hasStub = recordLength > MAX_RECORD_LENGTH && !stream.filter.standsAlone();
         return BlockLayout.HEADER_LENGTH == length ||
             (hasStub ? RecordLayout.HEADER_LENGTH : recordLength) <= BlockLayout.MAX_LENGTH - length;
     }
@@ -217,7 +217,7 @@ public final class BlockWriter
         {
             return addExcerpts(position, recordLength);
         }
-        if (recordLength > MAX_RECORD_LENGTH && stream.filter.isInLogOrder())
+        if (recordLength > MAX_RECORD_LENGTH && stream.filter.standsAlone())
         {
             longLength = recordLength;
             return onStuck();
@@ -249,7 +249,7 @@ public final class BlockWriter
         final int type = RecordLayout.type(block, length);
         final int topicId = RecordLayout.topicId(block, length);
         return RecordType.MESSAGE == type ? stream.filter.hasQueue(topicId, RecordLayout.queueId(block, length)) :
-            RecordType.LAST_VALUES == type && stream.filter.isInLogOrder() && stream.filter.hasTopic(topicId);
+            RecordType.LAST_VALUES == type && stream.filter.standsAlone() && stream.filter.hasTopic(topicId);
     }
 
     private boolean isKnownToBeUnwanted(final long position)

@@ -21,7 +21,7 @@ public final class LogStream
 
     /**
      * The records before this position are verified even in the hot tail, because a start that a client has named can
-     * lie in a body that imitates a record. A true record ends here. It is 0 if the broker has chosen the start.
+     * lie in a body that imitates a record. A true record ends here. It is 0 for the stream of a pass.
      */
     public long alignedPosition;
     /** The <i>mark</i>: no message up to this position is left to send. It is due until a message follows it. */

@@ -18,7 +18,7 @@ public interface StreamFilter
     }
 
     /** Whether the reader has no pulls of queues. It then needs the LAST_VALUES records, and can use no stub. */
-    default boolean isInLogOrder()
+    default boolean standsAlone()
     {
         return false;
     }
