@@ -91,7 +91,15 @@ final class Outage extends Fault
             readers.forEach((reader) -> world.network.partition(reader.address, other.address(), DURATION_NS));
         }
         requireReports();
-        await("has not moved to a current replica", (each) -> ErrorCode.OK == each.fault() && !isAt(each, replica));
+        await("has not moved to a current replica", (each) -> isServedOrAhead(each) && !isAt(each, replica));
+    }
+
+    /** A master shows nothing new while a required slave is away, so a bookmark from another slave must wait there. */
+    private boolean isServedOrAhead(final Subscriber subscriber)
+    {
+        return ErrorCode.OK == subscriber.fault() ||
+            ErrorCode.OFFSET_NOT_AVAILABLE == subscriber.fault() && Topology.SLAVES == cluster.topology &&
+            replicas.stream().anyMatch((writer) -> cluster.isWriter(writer) && isAt(subscriber, writer));
     }
 
     /** The readers reach only followers, which are current and have no new messages. */
