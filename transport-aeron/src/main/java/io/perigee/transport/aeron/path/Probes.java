@@ -16,14 +16,16 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * timestamp, bits 63 to 32   the bytes sent so far; for a search, the length of the probe
  *            bits 31 to 1    the time in microseconds
  *            bit 0           1 for a search
- * offset 40                  round trip in microseconds, window, loss in parts per million, longest datagram,
- *                            shortest round trip in microseconds: int32
+ * offset 40                  round trip in microseconds, window, loss in parts per million: int32
+ * offset 52                  longest datagram, shortest round trip in microseconds up to 65,535: uint16
  * </pre>
  */
 final class Probes
 {
     private static final int FIGURES_OFFSET = RttMeasurementFlyweight.HEADER_LENGTH;
-    private static final int LENGTH = FIGURES_OFFSET + 5 * Integer.BYTES;
+    private static final int DATAGRAM_OFFSET = FIGURES_OFFSET + 3 * Integer.BYTES;
+    private static final int BASE_OFFSET = DATAGRAM_OFFSET + Character.BYTES;
+    private static final int LENGTH = BASE_OFFSET + Character.BYTES;
     private static final long MAX_RTT_NS = SECONDS.toNanos(60);
 
     private final RttMeasurementFlyweight frame = new RttMeasurementFlyweight();
@@ -59,7 +61,8 @@ final class Probes
 
     static void readFigures(final DirectBuffer probe, final PathFigures figures, final long nowNs)
     {
-        figures.set(figure(probe, 0), figure(probe, 4), figure(probe, 1), figure(probe, 2), figure(probe, 3), nowNs);
+        figures.set(figure(probe, 0), probe.getChar(BASE_OFFSET, LITTLE_ENDIAN), figure(probe, 1), figure(probe, 2),
+            probe.getChar(DATAGRAM_OFFSET, LITTLE_ENDIAN), nowNs);
     }
 
     ByteBuffer ofWindow(final SendStream stream, final long sentBytes, final long nowNs, final PathFigures figures)
@@ -97,8 +100,8 @@ final class Probes
         frame.putInt(FIGURES_OFFSET, figures.rttUs(), LITTLE_ENDIAN);
         frame.putInt(FIGURES_OFFSET + Integer.BYTES, figures.windowLength(), LITTLE_ENDIAN);
         frame.putInt(FIGURES_OFFSET + 2 * Integer.BYTES, figures.lossPpm(), LITTLE_ENDIAN);
-        frame.putInt(FIGURES_OFFSET + 3 * Integer.BYTES, figures.datagramLength(), LITTLE_ENDIAN);
-        frame.putInt(FIGURES_OFFSET + 4 * Integer.BYTES, figures.baseUs(), LITTLE_ENDIAN);
+        frame.putChar(DATAGRAM_OFFSET, (char)figures.datagramLength(), LITTLE_ENDIAN);
+        frame.putChar(BASE_OFFSET, (char)Math.min(Character.MAX_VALUE, figures.baseUs()), LITTLE_ENDIAN);
         return datagram.clear().limit(length);
     }
 }
