@@ -77,9 +77,23 @@ class AwayBrokerToolsTest extends AwayBrokerFixture
 
         startSecond();
         assertEquals(queues.size(), tool.examineConsumeStats("risk").computeTotalDiff());
-        assertEquals(queues.size(), tool.queryMessage(topic, "key", 32, 0, Long.MAX_VALUE).getMessageList().size());
+        Await.until(() -> findsAllOrFails(tool));
         stopSecond();
         assertNamesSecond(() -> DeleteTopicSubCommand.deleteTopic(tool, "DefaultCluster", topic));
+    }
+
+    /** Returns false if the search fails, as it may just after a start. It must never find only a part. */
+    private boolean findsAllOrFails(final DefaultMQAdminExt tool) throws InterruptedException
+    {
+        try
+        {
+            assertEquals(queues.size(), tool.queryMessage(topic, "key", 32, 0, Long.MAX_VALUE).getMessageList().size());
+            return true;
+        }
+        catch (final MQClientException ignore)
+        {
+            return false;
+        }
     }
 
     @Test
