@@ -85,6 +85,7 @@ record Line(JsonNode json)
             case P50, P90, P99 -> figure().name().toLowerCase(Locale.ROOT);
             case P999 -> "p99.9";
             case CORES -> "servers";
+            case DELIVERY_CPU -> "broker's time per delivery";
             case THOUSANDS, CATCH_UP -> "rate";
             default -> throw new IllegalStateException("the figure " + figure() + " has no title");
         };
@@ -103,7 +104,13 @@ record Line(JsonNode json)
 
     String unit()
     {
-        return isRate() ? "thousand/s" : Figure.CORES == figure() ? "cores" : "us";
+        return switch (figure())
+        {
+            case THOUSANDS, CATCH_UP -> "thousand/s";
+            case CORES -> "cores";
+            case DELIVERY_CPU -> "ns";
+            default -> "us";
+        };
     }
 
     /** A value of this figure in the largest unit that fits it. */

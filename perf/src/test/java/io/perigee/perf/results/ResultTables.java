@@ -25,7 +25,8 @@ final class ResultTables
     private static final Pattern PART =
         Pattern.compile("(<!-- results: (.+?) -->\n).*?(<!-- end of results -->)", Pattern.DOTALL);
     private static final List<Figure> FIGURES = List.of(
-        Figure.P50, Figure.P90, Figure.P99, Figure.P999, Figure.CORES, Figure.THOUSANDS, Figure.CATCH_UP);
+        Figure.P50, Figure.P90, Figure.P99, Figure.P999, Figure.CORES, Figure.THOUSANDS, Figure.CATCH_UP,
+        Figure.DELIVERY_CPU);
 
     private ResultTables()
     {
