@@ -26,10 +26,16 @@ record Mutant(String name, Path patch, String breaks, String expected)
     private static final int MODULE_DEPTH = 2;
     private static final String SIMULATION = "BrokerSimulationTest";
 
-    /** The compiled tests of the module that has the patch. */
+    /** The module that has the patch. */
+    Path module()
+    {
+        return patch.resolveSibling("../../..").toAbsolutePath().normalize();
+    }
+
+    /** The compiled tests of that module. */
     Path testClasses()
     {
-        return patch.resolveSibling("../../../target/test-classes").normalize();
+        return module().resolve("target/test-classes");
     }
 
     /** The compiled product of that module, which faultlab itself may lack. */

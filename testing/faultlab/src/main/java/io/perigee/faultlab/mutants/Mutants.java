@@ -100,11 +100,11 @@ final class Mutants implements Experiment
             final String name = EXPERIMENTS.contains(experiment) ? experiment.get(0) : expected;
             final List<String> arguments = new ArrayList<>(experiment);
             arguments.addAll(List.of("--seed", "1", "--failures", "1", "--state", classes + "-state"));
-            final Shell.Result child = execute(classes + File.pathSeparator + classPath, arguments);
+            final Shell.Result child = execute(mutant, classes + File.pathSeparator + classPath, arguments);
             final Finding finding = Finding.of(name, child);
             if (null != finding)
             {
-                requirePassWithoutBug(finding, classPath, Finding.replay(arguments, child));
+                requirePass(finding, execute(mutant, classPath, Finding.replay(arguments, child)));
                 counts.count("caught by " + name);
                 return finding;
             }
@@ -132,23 +132,24 @@ final class Mutants implements Experiment
             .sorted(Comparator.comparing((experiment) -> !experiment.get(0).equals(expected))).toList();
     }
 
-    private void requirePassWithoutBug(final Finding finding, final String classPath, final List<String> replay)
+    private static void requirePass(final Finding finding, final Shell.Result child)
     {
-        final Shell.Result child = execute(classPath, replay);
         if (ExitCode.OK != child.exitCode())
         {
             throw new AssertionError(finding.experiment() + " fails without a planted bug, too:\n" + child.output());
         }
     }
 
-    private Shell.Result execute(final String classPath, final List<String> arguments)
+    /** Tests find the manual and their samples from the directory of their module, as in the build. */
+    private Shell.Result execute(final Mutant mutant, final String classPath, final List<String> arguments)
     {
         final List<String> options = new ArrayList<>(JVM_OPTIONS);
         if (arguments.stream().anyMatch((argument) -> argument.contains("StressTest")))
         {
             options.add("-Dtest.long=true"); // No seed repeats a race, so the search gets more time.
         }
-        return Shell.execute(JavaCommand.of(classPath, options, "io.perigee.faultlab.FaultlabCommand", arguments),
-            Duration.ofSeconds(timeoutSeconds));
+        final List<String> command = new ArrayList<>(List.of("env", "-C", mutant.module().toString()));
+        command.addAll(JavaCommand.of(classPath, options, "io.perigee.faultlab.FaultlabCommand", arguments));
+        return Shell.execute(command, Duration.ofSeconds(timeoutSeconds));
     }
 }
