@@ -32,7 +32,7 @@ abstract class Branch implements Link
     private final TrunkWriter writer;
     private final Link trunk;
     private final AtomicBoolean isInLine = new AtomicBoolean();
-    /** Holds the one frame that may wait for the trunk, or that the trunk may shorten. */
+    /** Holds the one frame that may wait for the trunk. */
     private final UnsafeBuffer waiting = new UnsafeBuffer(new byte[0]);
     private volatile int waitingLength;
     private volatile boolean isOpened;
@@ -137,7 +137,7 @@ abstract class Branch implements Link
     @Override
     public final long tryClaim(final int lengthBytes)
     {
-        return tryClaim(lengthBytes, !writer.mayShorten(lengthBytes));
+        return tryClaim(lengthBytes, true);
     }
 
     /**
@@ -207,10 +207,6 @@ abstract class Branch implements Link
             claimer = null;
             trunk.commit();
             writer.release();
-            writer.flush();
-        }
-        else if (writer.mayShorten(claimedLength) && writer.tryWriteAtOnce(branchId, waiting, claimedLength))
-        {
             writer.flush();
         }
         else

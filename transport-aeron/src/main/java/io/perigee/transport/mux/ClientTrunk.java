@@ -47,7 +47,6 @@ final class ClientTrunk implements FrameHandler
     private final TrunkWriter writer;
     private final NanoClock clock;
     private final TrunkPolicy policy;
-    private final KeptFrames kept = new KeptFrames();
     private final AtomicInteger pollCount = new AtomicInteger();
     private final AtomicLong polledNs = new AtomicLong();
     private final AtomicBoolean isPolled = new AtomicBoolean();
@@ -322,22 +321,8 @@ final class ClientTrunk implements FrameHandler
         }
     }
 
-    /** The slots also take the frames of branches that have ended, because later frames refer to them. */
     private void onBranchFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int slot = TrunkLayout.slot(buffer, offset);
-        final int bodyOffset = offset + HEADER_LENGTH;
-        final int bodyLength = length - HEADER_LENGTH;
-        if (TrunkLayout.KEEP == type)
-        {
-            kept.keep(slot, buffer, bodyOffset, bodyLength);
-        }
-        else if (TrunkLayout.REPEAT == type && !kept.tryPatch(slot, buffer, bodyOffset, bodyLength))
-        {
-            reject();
-            return;
-        }
-
         final ClientBranch branch = branches.get(TrunkLayout.branchId(buffer, offset));
         if (null == branch || branch.isClosedByPeer())
         {
@@ -345,8 +330,7 @@ final class ClientTrunk implements FrameHandler
         }
         switch (type)
         {
-            case TrunkLayout.DATA, TrunkLayout.KEEP -> onData(branch, buffer, bodyOffset, bodyLength);
-            case TrunkLayout.REPEAT -> onData(branch, kept.frame(slot), 0, kept.length(slot));
+            case TrunkLayout.DATA -> onData(branch, buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
             case TrunkLayout.CREDIT -> branch.onCredit(TrunkLayout.limit(buffer, offset));
             case TrunkLayout.CLOSE -> branch.end(ErrorCode.BROKER_UNREACHABLE, "the broker ended the connection");
             default -> reject();

@@ -120,8 +120,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         }
         if (trunk.writer.isOpen())
         {
-            final boolean isAllowed = 0 != type && TrunkLayout.KEEP != type && TrunkLayout.REPEAT != type;
-            return isAllowed ? onBranchFrame(trunk, type, buffer, offset, length) : reject(link);
+            return 0 != type ? onBranchFrame(trunk, type, buffer, offset, length) : reject(link);
         }
 
         trunks.remove(trunk);
@@ -187,11 +186,6 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
             final ServerBranch branch = new ServerBranch(trunk, branchId);
             trunk.branches.put(branchId, branch);
             branches.add(branch);
-            // In shared memory, the comparison would cost as much as the copy that it saves.
-            if (trunk.branches.size() >= RepeatEncoder.MIN_BRANCHES && !branch.isSharedMemory())
-            {
-                trunk.writer.encodeRepeats();
-            }
             handler.onLinkOpened(branch);
         }
         return FrameAction.CONTINUE;

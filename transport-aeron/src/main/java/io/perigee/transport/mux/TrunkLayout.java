@@ -11,10 +11,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <pre>
  *  branch id (4) | type (4) | body
  *
- *  DATA           a frame of the branch
- *  CREDIT         limit (8)
- *  KEEP + slot    a frame of the branch
- *  REPEAT + slot  a patch
+ *  DATA    a frame of the branch
+ *  CREDIT  limit (8)
  * </pre>
  */
 final class TrunkLayout
@@ -29,14 +27,6 @@ final class TrunkLayout
     /** Raises the limit: an end may send a frame while the cost of its frames so far is below that. */
     static final int CREDIT = 3;
     static final int CLOSE = 4;
-    /** Like DATA, and the client keeps the frame in a slot. */
-    static final int KEEP = 0x100;
-    /** Like DATA with the frame of a slot, after the patch has replaced its bytes from {@link #PATCH_OFFSET} on. */
-    static final int REPEAT = 0x200;
-
-    static final int SLOTS = 64;
-    /** A patch starts after the message header, which equal frames have in common. */
-    static final int PATCH_OFFSET = 8;
 
     /** The limit of both directions of a new branch. */
     static final int FIRST_LIMIT = 64 * 1024;
@@ -50,16 +40,15 @@ final class TrunkLayout
         return buffer.getInt(offset, LITTLE_ENDIAN);
     }
 
-    /** The type of a frame, without its slot; 0 if the frame is not valid. */
+    /** The type of a frame; 0 if the frame is not valid. */
     static int type(final DirectBuffer buffer, final int offset, final int length)
     {
-        final int field = length < HEADER_LENGTH ? 0 : buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
-        final int type = field >= KEEP && HELLO != field ? field & -SLOTS : field;
+        final int type = length < HEADER_LENGTH ? 0 : buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
         final boolean isValid = switch (type)
         {
             case HELLO -> 0 == branchId(buffer, offset);
-            case OPEN, CLOSE, REPEAT -> true;
-            case DATA, KEEP -> length > HEADER_LENGTH;
+            case OPEN, CLOSE -> true;
+            case DATA -> length > HEADER_LENGTH;
             case CREDIT -> length >= CREDIT_LENGTH;
             default -> false;
         };
@@ -70,11 +59,6 @@ final class TrunkLayout
     {
         buffer.putInt(offset, branchId, LITTLE_ENDIAN);
         buffer.putInt(offset + Integer.BYTES, type, LITTLE_ENDIAN);
-    }
-
-    static int slot(final DirectBuffer buffer, final int offset)
-    {
-        return buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN) & SLOTS - 1;
     }
 
     static long limit(final DirectBuffer buffer, final int offset)

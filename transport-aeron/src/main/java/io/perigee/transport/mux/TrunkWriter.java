@@ -23,8 +23,6 @@ final class TrunkWriter
     /** Of the thread that has taken the trunk. */
     private final ArrayDeque<Branch> line = new ArrayDeque<>();
     private final AtomicInteger lineLength = new AtomicInteger();
-    /** Null while all frames are written in full. */
-    private volatile RepeatEncoder repeats;
     private volatile boolean hasLine;
     private volatile boolean isHelloDue;
     private volatile boolean isOpen;
@@ -53,21 +51,6 @@ final class TrunkWriter
     void sayHello()
     {
         isHelloDue = true;
-    }
-
-    /** Shorten repeated frames from now on. For the thread that polls the trunk. */
-    void encodeRepeats()
-    {
-        if (null == repeats)
-        {
-            repeats = new RepeatEncoder(this);
-        }
-    }
-
-    /** Whether a frame of this length may be shortened, so that it cannot be claimed in the trunk. */
-    boolean mayShorten(final int length)
-    {
-        return null != repeats && length >= RepeatEncoder.MIN_FRAME_LENGTH;
     }
 
     /** Call {@link Branch#writeWaiting()} when it is the branch's turn. The branch is not in line yet. */
@@ -128,23 +111,6 @@ final class TrunkWriter
         }
     }
 
-    /** Write a frame of a branch, unless the trunk is full or in use, or others wait. {@link #flush()} must follow. */
-    boolean tryWriteAtOnce(final int branchId, final DirectBuffer frame, final int length)
-    {
-        if (hasWaiting() || !tryTake())
-        {
-            return false;
-        }
-        try
-        {
-            return tryWriteData(branchId, frame, length);
-        }
-        finally
-        {
-            release();
-        }
-    }
-
     boolean tryTake()
     {
         return !isTaken.get() && isTaken.compareAndSet(false, true);
@@ -185,23 +151,16 @@ final class TrunkWriter
         return isClaimed;
     }
 
-    /** Write a frame with a body. The caller has taken the trunk. */
-    boolean tryWrite(final int branchId, final int type, final DirectBuffer body, final int offset, final int length)
-    {
-        final boolean isClaimed = tryClaim(branchId, type, TrunkLayout.HEADER_LENGTH + length);
-        if (isClaimed)
-        {
-            link.claimedBuffer().putBytes(link.claimedOffset() + TrunkLayout.HEADER_LENGTH, body, offset, length);
-            link.commit();
-        }
-        return isClaimed;
-    }
-
     /** Write a frame from the buffer of a branch. The caller has taken the trunk. */
     boolean tryWriteData(final int branchId, final DirectBuffer frame, final int length)
     {
-        return mayShorten(length) ?
-            repeats.tryWrite(branchId, frame, length) : tryWrite(branchId, TrunkLayout.DATA, frame, 0, length);
+        final boolean isClaimed = tryClaim(branchId, TrunkLayout.DATA, TrunkLayout.HEADER_LENGTH + length);
+        if (isClaimed)
+        {
+            link.claimedBuffer().putBytes(link.claimedOffset() + TrunkLayout.HEADER_LENGTH, frame, 0, length);
+            link.commit();
+        }
+        return isClaimed;
     }
 
     private boolean hasWaiting()
