@@ -52,7 +52,6 @@ public final class LogShipper
     private final AuthorizeDecoder authorizeDecoder = new AuthorizeDecoder();
     private final LogFetchDecoder fetchDecoder = new LogFetchDecoder();
     private final LogAckDecoder ackDecoder = new LogAckDecoder();
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final LogBytesEncoder bytesEncoder = new LogBytesEncoder();
     private final LogRefusalEncoder refusalEncoder = new LogRefusalEncoder();
     private final SnapshotPartEncoder partEncoder = new SnapshotPartEncoder();
@@ -320,7 +319,7 @@ public final class LogShipper
         while (position < end && position - begin < BYTES_PER_TURN || isReportDue && 0 == frames)
         {
             final int length = (int)Math.min(end - position, link.maxFrameLengthBytes() - BYTES_HEADER_LENGTH);
-            if (!session.tryClaim(BYTES_HEADER_LENGTH + length))
+            if (!session.tryClaim(bytesEncoder, LogBytesEncoder.bytesHeaderLength() + length))
             {
                 break;
             }
@@ -332,10 +331,7 @@ public final class LogShipper
                 refuse(fetch, ErrorCode.OFFSET_TOO_SMALL);
                 break;
             }
-            bytesEncoder.wrapAndApplyHeader(buffer, link.claimedOffset(), headerEncoder)
-                .sessionId(session.id)
-                .sequence(session.nextSendSequence++)
-                .position(position)
+            bytesEncoder.position(position)
                 .durablePosition(durablePosition)
                 .startPosition(log.minPosition())
                 .retentionTimeMs(log.retention().timeMs())
@@ -346,7 +342,7 @@ public final class LogShipper
                 .visiblePosition(visiblePosition);
             FrameChecksum.seal(buffer, link.claimedOffset(), LogBytesEncoder.checksumEncodingOffset());
             buffer.putInt(bytesEncoder.limit(), length, LITTLE_ENDIAN);
-            link.commit();
+            session.commit();
             fetch.sentVisiblePosition = visiblePosition;
             fetch.sentTimerBaseMs = timerBaseMs;
             fetch.sentNs = nowNs;
@@ -369,20 +365,17 @@ public final class LogShipper
         final ByteBuffer slice = fetch.snapshotSlice;
         final int length =
             null == slice ? 0 : Math.min(slice.remaining(), link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
-        if (0 == length || !session.tryClaim(PART_HEADER_LENGTH + length))
+        if (0 == length || !session.tryClaim(partEncoder, SnapshotPartEncoder.bytesHeaderLength() + length))
         {
             return 0;
         }
 
-        partEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .minPosition(log.minPosition())
+        partEncoder.minPosition(log.minPosition())
             .identityLengthBytes(fetch.identityLength)
             .totalLengthBytes(fetch.snapshotLength)
             .skippedLengthBytes(fetch.skippedLength)
             .putBytes(slice.array(), slice.position(), length);
-        link.commit();
+        session.commit();
         fetch.sentSnapshotLength += length;
         fetch.snapshotSlice = slice.position(slice.position() + length).hasRemaining() ? slice : null;
         if (fetch.snapshotLength == fetch.sentSnapshotLength + fetch.skippedLength)
@@ -396,18 +389,15 @@ public final class LogShipper
     {
         final Session session = fetch.session;
         final Link link = session.link();
-        if (session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + LogRefusalEncoder.BLOCK_LENGTH))
+        if (session.tryClaim(refusalEncoder, 0))
         {
-            refusalEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-                .sessionId(session.id)
-                .sequence(session.nextSendSequence++)
-                .durablePosition(shipped.get())
+            refusalEncoder.durablePosition(shipped.get())
                 .fetchId(fetch.id)
                 .conflictTerm(null == fetch.conflict ? -1 : fetch.conflict.term())
                 .conflictEndPosition(null == fetch.conflict ? 0 : fetch.conflict.endPosition())
                 .status(status.status());
             FrameChecksum.seal(link.claimedBuffer(), link.claimedOffset(), LogRefusalEncoder.checksumEncodingOffset());
-            link.commit();
+            session.commit();
             remove(session);
         }
     }

@@ -181,21 +181,18 @@ final class MessageQueryRequest extends Request
     {
         final Link link = session.link();
         final int length = Math.min(records.length - sentLength, link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
-        if (!session.tryClaim(PART_HEADER_LENGTH + length))
+        final RecordsReplyEncoder part = new RecordsReplyEncoder();
+        if (!session.tryClaim(part, RecordsReplyEncoder.partHeaderLength() + length))
         {
             return false;
         }
 
-        new RecordsReplyEncoder()
-            .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), new MessageHeaderEncoder())
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .requestSequence(sequence)
+        part.requestSequence(sequence)
             .nextDueTimestampMs(records.nextDueTimestampMs)
             .matchCount(records.matchCount)
             .remaining(records.length - sentLength - length)
             .putPart(records.rows, sentLength, length);
-        link.commit();
+        session.commit();
         sentLength += length;
 
         return true;
@@ -207,16 +204,12 @@ final class MessageQueryRequest extends Request
         final int first = sentRows;
         final int rows = Math.min(
             search.rowCount - first, (link.maxFrameLengthBytes() - HEADER_LENGTH) / ROW_LENGTH);
-        if (!session.tryClaim(HEADER_LENGTH + rows * ROW_LENGTH))
+        if (!session.tryClaim(reply, MessageQueryReplyEncoder.MessagesEncoder.HEADER_SIZE + rows * ROW_LENGTH))
         {
             return false;
         }
 
-        final MessageQueryReplyEncoder.MessagesEncoder messages = reply
-            .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), new MessageHeaderEncoder())
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .requestSequence(sequence)
+        final MessageQueryReplyEncoder.MessagesEncoder messages = reply.requestSequence(sequence)
             .status(search.status)
             .remaining(search.rowCount - first - rows)
             .cut(search.isCut ? 1 : 0)
@@ -232,7 +225,7 @@ final class MessageQueryRequest extends Request
                 .topicId(search.topicId(row))
                 .queueId(search.queueId(row));
         }
-        link.commit();
+        session.commit();
         sentRows = first + rows;
 
         return true;

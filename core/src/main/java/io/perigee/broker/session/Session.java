@@ -4,6 +4,8 @@ import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Caller;
 import io.perigee.broker.state.Term;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.KeepAliveEncoder;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.Staleness;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Policy;
@@ -11,9 +13,12 @@ import io.perigee.protocol.access.Principal;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageEncoderFlyweight;
 
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -24,6 +29,7 @@ public abstract class Session
 {
     private static final UnsafeBuffer NO_BODY = new UnsafeBuffer(new byte[0]);
 
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final Link link;
     private AuditQueue audit;
     private Caller caller;
@@ -122,6 +128,34 @@ public abstract class Session
     public final boolean tryClaim(final int lengthBytes)
     {
         return isAccepted(link.tryClaim(lengthBytes));
+    }
+
+    /**
+     * The same for the next frame of the session. It wraps the encoder, and writes the header, the id and the sequence.
+     *
+     * @param restLength of the groups and data after the fixed fields.
+     */
+    public final boolean tryClaim(final MessageEncoderFlyweight frame, final int restLength)
+    {
+        if (!tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + frame.sbeBlockLength() + restLength))
+        {
+            return false;
+        }
+        final MutableDirectBuffer buffer = link.claimedBuffer();
+        final int body = link.claimedOffset() + MessageHeaderEncoder.ENCODED_LENGTH;
+        header.wrap(buffer, link.claimedOffset()).blockLength(frame.sbeBlockLength())
+            .templateId(frame.sbeTemplateId()).schemaId(frame.sbeSchemaId()).version(frame.sbeSchemaVersion());
+        buffer.putLong(body + KeepAliveEncoder.sessionIdEncodingOffset(), id, ByteOrder.LITTLE_ENDIAN);
+        buffer.putLong(body + KeepAliveEncoder.sequenceEncodingOffset(), nextSendSequence, ByteOrder.LITTLE_ENDIAN);
+        frame.wrap(buffer, body);
+        return true;
+    }
+
+    /** Send the frame whose encoder {@link #tryClaim(MessageEncoderFlyweight, int)} has wrapped. */
+    public final void commit()
+    {
+        nextSendSequence++;
+        link.commit();
     }
 
     /** Send a copy of a frame; the result is that of {@link #tryClaim(int)}. */

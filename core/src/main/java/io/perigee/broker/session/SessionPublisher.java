@@ -140,14 +140,9 @@ public final class SessionPublisher
         {
             staleNotice(session, ctx.replica().staleness(nowNs));
         }
-        if (nowNs - session.lastSentNs > keepAliveIntervalNs &&
-            session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + KeepAliveEncoder.BLOCK_LENGTH))
+        if (nowNs - session.lastSentNs > keepAliveIntervalNs && session.tryClaim(keepAliveEncoder, 0))
         {
-            keepAliveEncoder
-                .wrapAndApplyHeader(session.link().claimedBuffer(), session.link().claimedOffset(), headerEncoder)
-                .sessionId(session.id)
-                .sequence(session.nextSendSequence++);
-            session.link().commit();
+            session.commit();
             session.lastSentNs = nowNs;
         }
     }

@@ -1,6 +1,5 @@
 package io.perigee.broker.delivery.keys;
 
-import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.RecordPublisher;
@@ -13,7 +12,6 @@ import io.perigee.broker.lastvalue.QueueValues;
 import io.perigee.broker.lastvalue.TopicValues;
 import io.perigee.broker.watch.Router;
 import io.perigee.broker.watch.SessionList;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.WatchMarkEncoder;
 import io.perigee.protocol.watch.KeyPattern;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,7 +36,6 @@ public final class WatchReader
     private final RecordPublisher records;
     private final LastValuePublisher publisher;
     private final Router router;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final WatchMarkEncoder markEncoder = new WatchMarkEncoder();
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private final KeyPattern[] addedKeys = new KeyPattern[MAX_LOOKUPS];
@@ -205,7 +202,7 @@ public final class WatchReader
         final QueueCursor cursor = watch.cursor;
         if (!watch.isStartMarked)
         {
-            watch.isStartMarked = claimMark(watch) && commitMark(watch, endOffset);
+            watch.isStartMarked = records.claim(cursor.pull.session(), markEncoder, 0) && commitMark(watch, endOffset);
             return watch.isStartMarked;
         }
         if (!cursor.pull.hasCredit())
@@ -238,7 +235,7 @@ public final class WatchReader
     private boolean apply(final WatchPull watch, final long valuesEndOffset, final long endOffset)
     {
         final QueueCursor cursor = watch.cursor;
-        if (!claimMark(watch))
+        if (!records.claim(cursor.pull.session(), markEncoder, 0))
         {
             return false;
         }
@@ -251,26 +248,16 @@ public final class WatchReader
         return commitMark(watch, endOffset);
     }
 
-    private boolean claimMark(final WatchPull watch)
-    {
-        return records.claim(
-            watch.cursor.pull.session(), MessageHeaderEncoder.ENCODED_LENGTH + WatchMarkEncoder.BLOCK_LENGTH);
-    }
-
     private boolean commitMark(final WatchPull watch, final long endOffset)
     {
         final QueueCursor cursor = watch.cursor;
-        final DeliverySession session = cursor.pull.session();
-        markEncoder.wrapAndApplyHeader(session.link().claimedBuffer(), session.link().claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(cursor.pull.id())
+        markEncoder.pullId(cursor.pull.id())
             .nextQueueOffset(cursor.source().sentOffset())
             .maxQueueOffset(endOffset)
             .startedNumber(watch.startedNumber)
             .appliedNumber(cursor.selection.appliedNumber())
             .completeNumber(watch.completeNumber);
-        session.link().commit();
+        cursor.pull.session().commit();
         cursor.onReported(endOffset);
 
         return true;

@@ -21,8 +21,6 @@ import io.perigee.pipeline.Position;
 import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LogMarkEncoder;
-import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.transport.Link;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -55,7 +53,6 @@ public final class LogOrderReader
     private final AtomicCounter sentMessages;
     private final AtomicCounter expiredPulls;
     private final int segmentLength;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final LogMarkEncoder markEncoder = new LogMarkEncoder();
 
     public LogOrderReader(
@@ -367,21 +364,17 @@ public final class LogOrderReader
     private boolean sendMark(final LogSource log, final long endPosition, final long nowNs)
     {
         final DeliverySession session = log.pull.session();
-        if (!publisher.claim(session, MessageHeaderEncoder.ENCODED_LENGTH + LogMarkEncoder.BLOCK_LENGTH))
+        if (!publisher.claim(session, markEncoder, 0))
         {
             return false;
         }
 
         final LogStream stream = log.stream;
-        final Link link = session.link();
-        markEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(log.pull.id())
+        markEncoder.pullId(log.pull.id())
             .term(stream.markTerm)
             .position(stream.markPosition)
             .lagBytes(Math.max(0, endPosition - stream.position()));
-        link.commit();
+        session.commit();
         stream.isMarkDue = false;
         log.nextMarkNs = nowNs + MARK_INTERVAL_NS;
         return true;

@@ -17,9 +17,9 @@ import io.perigee.protocol.PullEndEncoder;
 import io.perigee.protocol.RecordPartEncoder;
 import io.perigee.protocol.RecordsEncoder;
 import io.perigee.protocol.TraceEncoder;
-import io.perigee.transport.Link;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageEncoderFlyweight;
 
 import java.util.concurrent.TimeUnit;
 
@@ -37,7 +37,7 @@ public final class RecordPublisher
     private static final int MAX_SLICES = 512;
     public static final int RECORDS_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + RecordsEncoder.BLOCK_LENGTH + RecordsEncoder.recordsHeaderLength();
-    public static final int PART_HEADER_LENGTH =
+    private static final int PART_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + RecordPartEncoder.BLOCK_LENGTH + RecordPartEncoder.sliceHeaderLength();
 
     private final LogReader reader;
@@ -47,7 +47,6 @@ public final class RecordPublisher
     private final BrokerPositions positions;
     private final LatencyTracer tracer;
     private final long segmentMask;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final RecordsEncoder recordsEncoder = new RecordsEncoder();
     private final RecordPartEncoder partEncoder = new RecordPartEncoder();
     private final PullEndEncoder endEncoder = new PullEndEncoder();
@@ -220,16 +219,12 @@ public final class RecordPublisher
     private boolean sendRecords(final long nextOffset, final long maxOffset)
     {
         final DeliverySession session = pull.session();
-        if (!claim(session, RECORDS_HEADER_LENGTH + totalLength))
+        if (!claim(session, recordsEncoder, RecordsEncoder.recordsHeaderLength() + totalLength))
         {
             return false;
         }
-        final Link link = session.link();
-        final MutableDirectBuffer buffer = link.claimedBuffer();
-        recordsEncoder.wrapAndApplyHeader(buffer, link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence)
-            .pullId(pull.id())
+        final MutableDirectBuffer buffer = recordsEncoder.buffer();
+        recordsEncoder.pullId(pull.id())
             .nextQueueOffset(nextOffset)
             .maxQueueOffset(maxOffset)
             .recordCount(recordCount)
@@ -238,11 +233,10 @@ public final class RecordPublisher
         buffer.putInt(recordsEncoder.limit(), totalLength, LITTLE_ENDIAN);
         if (!copySlices(buffer, recordsEncoder.limit() + RecordsEncoder.recordsHeaderLength()))
         {
-            return abort(link);
+            return abort(session);
         }
-        link.commit();
+        session.commit();
 
-        session.nextSendSequence++;
         pull.sentBytes += expandedLength;
         pull.isUnconfirmed = false;
         return true;
@@ -270,7 +264,7 @@ public final class RecordPublisher
     boolean sendEnd(final PullSession ended)
     {
         final DeliverySession session = ended.session();
-        if (!claim(session, MessageHeaderEncoder.ENCODED_LENGTH + PullEndEncoder.BLOCK_LENGTH))
+        if (!claim(session, endEncoder, 0))
         {
             return false;
         }
@@ -279,17 +273,13 @@ public final class RecordPublisher
         final long damagedPosition = ended.damagedPosition;
         final long damagedFile =
             PullSession.NULL_POSITION == damagedPosition ? PullSession.NULL_POSITION : damagedPosition & ~segmentMask;
-        final Link link = session.link();
-        endEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(ended.id())
+        endEncoder.pullId(ended.id())
             .status((isElsewhere ? ErrorCode.OFFSET_NOT_AVAILABLE : ended.endStatus()).status())
             .reserved(0)
             .damagedPosition(damagedPosition)
             .damagedFile(damagedFile);
         ended.source().describeEnd(endEncoder);
-        link.commit();
+        session.commit();
         return true;
     }
 
@@ -328,8 +318,7 @@ public final class RecordPublisher
         final long sample = tracer.find(pull.nextSample, queue.topicId(), queue.queueId(),
             slicePositions[0], slicePositions[last] + (sliceDistances[last] > 0 ? 1 : sliceLengths[last]));
         final DeliverySession session = pull.session();
-        if (LatencyTracer.NONE == sample ||
-            session.isTraced && !claim(session, MessageHeaderEncoder.ENCODED_LENGTH + TraceEncoder.BLOCK_LENGTH))
+        if (LatencyTracer.NONE == sample || session.isTraced && !claim(session, traceEncoder, 0))
         {
             return;
         }
@@ -338,15 +327,11 @@ public final class RecordPublisher
         final long sentNs = tracer.onSent(sample);
         if (session.isTraced)
         {
-            final Link link = session.link();
-            traceEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-                .sessionId(session.id)
-                .sequence(session.nextSendSequence++)
-                .position(tracer.position(sample))
+            traceEncoder.position(tracer.position(sample))
                 .sentNs(sentNs)
                 .receivedNs(0)
                 .handledNs(0);
-            link.commit();
+            session.commit();
         }
     }
 
@@ -364,40 +349,31 @@ public final class RecordPublisher
     private boolean sendPart(final long nextOffset, final long maxOffset)
     {
         final DeliverySession session = pull.session();
-        final Link link = session.link();
         final int recordLength = totalLength;
         final int partOffset = pull.partOffset;
-        final int length =
-            Math.min(recordLength - partOffset, link.maxFrameLengthBytes() - PART_HEADER_LENGTH & ~7);
-        if (!claim(session, PART_HEADER_LENGTH + length))
+        final int length = claimPart(pull, partEncoder, recordLength);
+        if (0 == length)
         {
             return false;
         }
 
-        final MutableDirectBuffer buffer = link.claimedBuffer();
-        partEncoder.wrapAndApplyHeader(buffer, link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence)
-            .pullId(pull.id())
-            .nextQueueOffset(nextOffset)
+        final MutableDirectBuffer buffer = partEncoder.buffer();
+        partEncoder.nextQueueOffset(nextOffset)
             .maxQueueOffset(maxOffset)
-            .recordLengthBytes(recordLength)
-            .recordOffset(partOffset)
             .suggestedBrokerId(suggestion(nextOffset, maxOffset));
         final int target = partEncoder.limit();
         buffer.putInt(target, length, LITTLE_ENDIAN);
         final int slice = target + RecordPartEncoder.sliceHeaderLength();
         if (!copyPart(partOffset, length, buffer, slice))
         {
-            return abort(link);
+            return abort(session);
         }
         if (0 == partOffset)
         {
             buffer.putLong(slice + RecordLayout.DELIVERED_POSITION_OFFSET, slicePositions[0], LITTLE_ENDIAN);
         }
-        link.commit();
+        session.commit();
 
-        session.nextSendSequence++;
         pull.isUnconfirmed = false;
         pull.partOffset = partOffset + length;
         if (recordLength == pull.partOffset)
@@ -464,16 +440,41 @@ public final class RecordPublisher
     }
 
     /** A record has left the log since it was looked up, or is just being written to its segment. */
-    private boolean abort(final Link link)
+    private static boolean abort(final DeliverySession session)
     {
-        link.abort();
+        session.link().abort();
         return false;
     }
 
     /** Claim a frame; false if the session has no room, and is blocked for this cycle. */
     public boolean claim(final DeliverySession session, final int length)
     {
-        if (session.tryClaim(length))
+        return onClaim(session, session.tryClaim(length), length);
+    }
+
+    /** The same as {@link DeliverySession#tryClaim(MessageEncoderFlyweight, int)}. */
+    public boolean claim(final DeliverySession session, final MessageEncoderFlyweight frame, final int restLength)
+    {
+        final int length = MessageHeaderEncoder.ENCODED_LENGTH + frame.sbeBlockLength() + restLength;
+        return onClaim(session, session.tryClaim(frame, restLength), length);
+    }
+
+    /** Claim and begin the next part of a record. Returns the length of its slice; 0 without room. */
+    public int claimPart(final PullSession parted, final RecordPartEncoder frame, final int recordLength)
+    {
+        final int room = parted.session().link().maxFrameLengthBytes() - PART_HEADER_LENGTH & ~7;
+        final int length = Math.min(recordLength - parted.partOffset, room);
+        if (!claim(parted.session(), frame, RecordPartEncoder.sliceHeaderLength() + length))
+        {
+            return 0;
+        }
+        frame.pullId(parted.id()).recordLengthBytes(recordLength).recordOffset(parted.partOffset);
+        return length;
+    }
+
+    private boolean onClaim(final DeliverySession session, final boolean isClaimed, final int length)
+    {
+        if (isClaimed)
         {
             session.claimedBytes += length;
             return true;

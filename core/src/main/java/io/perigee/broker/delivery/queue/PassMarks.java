@@ -5,11 +5,10 @@ import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.protocol.DirectStartEncoder;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassFrames.Source;
 import io.perigee.protocol.PassMarkEncoder;
-import io.perigee.transport.Link;
+import io.perigee.protocol.PassMarkEncoder.EndsEncoder;
 
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +27,8 @@ final class PassMarks
     private static final long WINDOW_INTERVAL_NS = WaitPlan.POLL_NS / 2;
     /** Fits the shortest frame. */
     private static final int MAX_ROWS = 48;
-    private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + PassMarkEncoder.BLOCK_LENGTH +
-        PassMarkEncoder.EndsEncoder.HEADER_SIZE;
 
     private final LatencyTracer tracer;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final PassMarkEncoder encoder = new PassMarkEncoder();
     private final DirectStartEncoder startEncoder = new DirectStartEncoder();
     private final QueueCursor[] rows = new QueueCursor[MAX_ROWS];
@@ -46,19 +42,15 @@ final class PassMarks
     boolean trySendStart(final QueueCursor cursor, final long position, final boolean isShared)
     {
         final DeliverySession session = cursor.pull.session();
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + DirectStartEncoder.BLOCK_LENGTH))
+        if (!session.tryClaim(startEncoder, 0))
         {
             return false;
         }
-        final Link link = session.link();
-        startEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(cursor.pull.id())
+        startEncoder.pullId(cursor.pull.id())
             .nextQueueOffset(cursor.nextOffset)
             .position(position)
             .isShared(isShared ? 1 : 0);
-        link.commit();
+        session.commit();
         return true;
     }
 
@@ -71,10 +63,9 @@ final class PassMarks
         {
             pass.nextSampleNs = nowNs + INTERVAL_NS;
             final long sentNs = tracer.onSent(sample);
-            if (pass.session.isTraced && pass.session.tryClaim(HEADER_LENGTH))
+            if (pass.session.isTraced)
             {
-                begin(pass, tracer.position(sample), sentNs).endsCount(0);
-                pass.session.link().commit();
+                trySend(pass, pass.markedChange, tracer.position(sample), sentNs, 0);
             }
         }
     }
@@ -87,9 +78,10 @@ final class PassMarks
     void sendEnds(final Pass pass, final boolean hasLogGrown, final long change, final long nowNs)
     {
         final boolean needsEnds = Source.OWN_STREAM != pass.source || isBehind(pass);
-        if (needsEnds && change != pass.markedChange)
+        // The ends of the pulls that the change has ended must come first.
+        if (needsEnds && change != pass.markedChange && pass.session.knowsAllEnds() && !pass.isOfProcess())
         {
-            confirm(pass, change);
+            trySend(pass, change, PassFrames.NO_POSITION, 0, 0);
         }
         pass.unmarkedCount = hasLogGrown ? Integer.MAX_VALUE : pass.unmarkedCount;
         if (0 != pass.unmarkedCount && nowNs - pass.nextMarkNs >= 0 && needsEnds && !pass.cursors.isEmpty())
@@ -112,7 +104,7 @@ final class PassMarks
                 rows[rowCount++] = cursor;
             }
         }
-        if (0 == rowCount || trySend(pass, rowCount))
+        if (0 == rowCount || trySend(pass, pass.markedChange, PassFrames.NO_POSITION, 0, rowCount))
         {
             pass.markIndex = (pass.markIndex + examinedCount) % cursors.size();
             pass.unmarkedCount = unmarkedCount - examinedCount;
@@ -122,47 +114,27 @@ final class PassMarks
         Arrays.fill(rows, 0, rowCount, null);
     }
 
-    /** The ends of the pulls that the change has ended must come first. */
-    private void confirm(final Pass pass, final long change)
-    {
-        if (pass.session.knowsAllEnds() && !pass.isOfProcess() && pass.session.tryClaim(HEADER_LENGTH))
-        {
-            pass.markedChange = change;
-            begin(pass, PassFrames.NO_POSITION, 0).endsCount(0);
-            pass.session.link().commit();
-        }
-    }
-
     private static boolean isBehind(final Pass pass)
     {
         return PullSession.State.LONG_POLL != pass.pull.state();
     }
 
-    private boolean trySend(final Pass pass, final int rowCount)
+    private boolean trySend(
+        final Pass pass, final long change, final long samplePosition, final long sentNs, final int rowCount)
     {
-        if (!pass.session.tryClaim(HEADER_LENGTH + rowCount * PassMarkEncoder.EndsEncoder.sbeBlockLength()))
+        if (!pass.session.tryClaim(encoder, EndsEncoder.HEADER_SIZE + rowCount * EndsEncoder.sbeBlockLength()))
         {
             return false;
         }
-        final PassMarkEncoder.EndsEncoder ends = begin(pass, PassFrames.NO_POSITION, 0).endsCount(rowCount);
+        pass.markedChange = change;
+        final EndsEncoder ends =
+            encoder.samplePosition(samplePosition).sentNs(sentNs).checkedPosition(change).endsCount(rowCount);
         for (int i = 0; i < rowCount; i++)
         {
             rows[i].markedOffset = rows[i].entries().maxOffset();
             ends.next().pullId(rows[i].pull.id()).maxQueueOffset(rows[i].markedOffset);
         }
-        pass.session.link().commit();
+        pass.session.commit();
         return true;
-    }
-
-    private PassMarkEncoder begin(final Pass pass, final long samplePosition, final long sentNs)
-    {
-        final DeliverySession session = pass.session;
-        final Link link = session.link();
-        return encoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .samplePosition(samplePosition)
-            .sentNs(sentNs)
-            .checkedPosition(pass.markedChange);
     }
 }

@@ -6,9 +6,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.protocol.FrameGuard;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.WindowReplyEncoder;
-import io.perigee.transport.Link;
 
 import java.nio.charset.StandardCharsets;
 
@@ -23,7 +21,6 @@ final class WindowPublisher
     private final CommitLog log;
     private final int windowLength;
     private final byte[] path;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final WindowReplyEncoder replyEncoder = new WindowReplyEncoder();
     /** 0 until a client gets the window. Nothing is published before, because a store can cause a page fault. */
     private long epoch;
@@ -57,19 +54,14 @@ final class WindowPublisher
         final boolean isOffered = session.isLocal();
         epoch = isOffered && 0 == epoch ? log.shareWindow() : epoch;
         final byte[] shownPath = isOffered ? path : NO_PATH;
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + WindowReplyEncoder.BLOCK_LENGTH +
-            WindowReplyEncoder.pathHeaderLength() + shownPath.length))
+        if (!session.tryClaim(replyEncoder, WindowReplyEncoder.pathHeaderLength() + shownPath.length))
         {
             return false;
         }
-        final Link link = session.link();
-        replyEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .epoch(isOffered ? epoch : 0)
+        replyEncoder.epoch(isOffered ? epoch : 0)
             .lengthBytes(windowLength)
             .putPath(shownPath, 0, shownPath.length);
-        link.commit();
+        session.commit();
         return true;
     }
 

@@ -10,8 +10,6 @@ import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.FilterReplyEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.transport.Link;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -31,7 +29,6 @@ public final class FilterAdapter
 
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final FilterPartDecoder part = new FilterPartDecoder();
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final FilterReplyEncoder reply = new FilterReplyEncoder();
     private final ArrayDeque<SessionFilter> unanswered = new ArrayDeque<>();
     /** The filters of each session that has any, by the client's ids. */
@@ -166,20 +163,15 @@ public final class FilterAdapter
         final DeliverySession session, final int filterId, final ErrorCode status, final String text)
     {
         final byte[] explanation = text.getBytes(StandardCharsets.UTF_8);
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + FilterReplyEncoder.BLOCK_LENGTH +
-            FilterReplyEncoder.explanationHeaderLength() + explanation.length))
+        if (!session.tryClaim(reply, FilterReplyEncoder.explanationHeaderLength() + explanation.length))
         {
             return false;
         }
 
-        final Link link = session.link();
-        reply.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .filterId(filterId)
+        reply.filterId(filterId)
             .status(status.status())
             .putExplanation(explanation, 0, explanation.length);
-        link.commit();
+        session.commit();
         return true;
     }
 

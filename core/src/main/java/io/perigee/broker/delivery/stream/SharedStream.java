@@ -6,10 +6,8 @@ import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SharedOfferEncoder;
 import io.perigee.protocol.access.Quotas;
-import io.perigee.transport.Link;
 import io.perigee.transport.SharedStreamSink;
 import io.perigee.transport.TransportResult;
 
@@ -38,7 +36,6 @@ public final class SharedStream implements StreamFilter
     private final byte[] channel;
     private final long brokerHash;
     private final LogStream stream = new LogStream(this);
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SharedOfferEncoder offerEncoder = new SharedOfferEncoder();
 
     private long key;
@@ -73,8 +70,7 @@ public final class SharedStream implements StreamFilter
     /** Offer the stream to a session, or withdraw that offer. Returns false if there is no room. */
     public boolean trySendOffer(final DeliverySession session, final boolean isOffered)
     {
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + SharedOfferEncoder.BLOCK_LENGTH +
-            SharedOfferEncoder.channelHeaderLength() + channel.length))
+        if (!session.tryClaim(offerEncoder, SharedOfferEncoder.channelHeaderLength() + channel.length))
         {
             return false;
         }
@@ -86,13 +82,9 @@ public final class SharedStream implements StreamFilter
         }
         offerCount += isOffered ? 1 : -1;
 
-        final Link link = session.link();
-        offerEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .key(isOffered ? key : NO_KEY)
+        offerEncoder.key(isOffered ? key : NO_KEY)
             .putChannel(channel, 0, channel.length);
-        link.commit();
+        session.commit();
         return true;
     }
 

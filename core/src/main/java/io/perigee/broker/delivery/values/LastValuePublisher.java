@@ -1,19 +1,15 @@
 package io.perigee.broker.delivery.values;
 
-import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.RecordPublisher;
 import io.perigee.broker.delivery.queue.QueueCursor;
 import io.perigee.broker.lastvalue.LastValue;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RecordPartEncoder;
 import io.perigee.protocol.RecordsEncoder;
 import io.perigee.protocol.SnapshotMarkEncoder;
-import io.perigee.transport.Link;
 import org.agrona.MutableDirectBuffer;
 
 import java.util.ArrayList;
 
-import static io.perigee.broker.delivery.pull.RecordPublisher.PART_HEADER_LENGTH;
 import static io.perigee.broker.delivery.pull.RecordPublisher.RECORDS_HEADER_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -24,7 +20,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 public final class LastValuePublisher
 {
     private final RecordPublisher records;
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final RecordsEncoder recordsEncoder = new RecordsEncoder();
     private final RecordPartEncoder partEncoder = new RecordPartEncoder();
     private final SnapshotMarkEncoder markEncoder = new SnapshotMarkEncoder();
@@ -68,7 +63,8 @@ public final class LastValuePublisher
     /** Returns false if the transport has no room now. Otherwise {@link #commit} must follow. */
     public boolean claim()
     {
-        return !hasFrame() || records.claim(cursor.pull.session(), RECORDS_HEADER_LENGTH + totalLength);
+        return !hasFrame() ||
+            records.claim(cursor.pull.session(), recordsEncoder, RecordsEncoder.recordsHeaderLength() + totalLength);
     }
 
     /** Send the frame; false if there was nothing to send. */
@@ -82,12 +78,8 @@ public final class LastValuePublisher
             return !values.isEmpty() && beginParts(values.get(0), endOffset);
         }
 
-        final DeliverySession session = cursor.pull.session();
-        final MutableDirectBuffer buffer = session.link().claimedBuffer();
-        recordsEncoder.wrapAndApplyHeader(buffer, session.link().claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(cursor.pull.id())
+        final MutableDirectBuffer buffer = recordsEncoder.buffer();
+        recordsEncoder.pullId(cursor.pull.id())
             .nextQueueOffset(cursor.source().sentOffset())
             .maxQueueOffset(endOffset)
             .recordCount(values.size())
@@ -108,23 +100,14 @@ public final class LastValuePublisher
     /** Send the next part of a long value; false if the transport has no room now. */
     public boolean sendPart(final QueueCursor parted, final long endOffset)
     {
-        final DeliverySession session = parted.pull.session();
-        final Link link = session.link();
-        final int length = Math.min(
-            parted.longValueLength - parted.pull.partOffset, link.maxFrameLengthBytes() - PART_HEADER_LENGTH & ~7);
-        if (!records.claim(session, PART_HEADER_LENGTH + length))
+        final int length = records.claimPart(parted.pull, partEncoder, parted.longValueLength);
+        if (0 == length)
         {
             return false;
         }
 
-        partEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(parted.pull.id())
-            .nextQueueOffset(parted.source().sentOffset())
+        partEncoder.nextQueueOffset(parted.source().sentOffset())
             .maxQueueOffset(endOffset)
-            .recordLengthBytes(parted.longValueLength)
-            .recordOffset(parted.pull.partOffset)
             .suggestedBrokerId(0)
             .putSlice(parted.longValue, parted.pull.partOffset, length);
         parted.pull.partOffset += length;
@@ -140,16 +123,12 @@ public final class LastValuePublisher
     /** Send the start or the end of a snapshot; false if the transport has no room now. */
     boolean sendMark(final QueueCursor marked, final boolean isEnd, final long queueOffset)
     {
-        final DeliverySession session = marked.pull.session();
-        if (!records.claim(session, MessageHeaderEncoder.ENCODED_LENGTH + SnapshotMarkEncoder.BLOCK_LENGTH))
+        if (!records.claim(marked.pull.session(), markEncoder, 0))
         {
             return false;
         }
 
-        markEncoder.wrapAndApplyHeader(session.link().claimedBuffer(), session.link().claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .pullId(marked.pull.id())
+        markEncoder.pullId(marked.pull.id())
             .queueOffset(queueOffset)
             .isEnd(isEnd ? 1 : 0);
 
@@ -174,7 +153,7 @@ public final class LastValuePublisher
 
     private static boolean commit(final QueueCursor sent)
     {
-        sent.pull.session().link().commit();
+        sent.pull.session().commit();
         sent.pull.isUnconfirmed = false;
 
         return true;
