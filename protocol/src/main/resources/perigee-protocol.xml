@@ -580,7 +580,7 @@
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64" description="Chosen by the client, unique in the session"/>
-    <field name="queueOffset" id="4" type="int64" description="First offset wanted; -1 earliest, -2 latest"/>
+    <field name="queueOffset" id="4" type="int64" description="First offset wanted; -1 earliest, -2 latest. For last values: the highest maxQueueOffset that the client has received"/>
     <field name="lastTerm" id="5" type="int64" description="Term of the last record read from this queue, 0 if none"/>
     <field name="creditLimitBytes" id="6" type="int64" description="Cumulative record bytes the client has room for"/>
     <field name="topicId" id="7" type="int32"/>
@@ -591,6 +591,17 @@
     <field name="generation" id="14" type="int64" description="Of the group's lease"/>
     <field name="groupId" id="15" type="int32" description="0 without a lease"/>
     <field name="filterId" id="17" type="int32" description="Of a SQL filter that the broker has accepted in this session; 0 for none"/>
+    <field name="keyListId" id="18" type="int32" description="Of a watch list; 0 for all keys"/>
+    <field name="tagListId" id="19" type="int32" description="Of a list in place of the tagHashes; 0 for none"/>
+    <field name="startedNumber" id="20" type="int32" description="As in the queue's last WatchMark, at first that of the list; 0 without a watch list"/>
+    <field name="appliedNumber" id="21" type="int32" description="Likewise"/>
+    <field name="completeNumber" id="22" type="int32" description="Likewise"/>
+    <field name="valuesOffset" id="23" type="int64" description="After the last value that has followed that mark; 0 if none has"/>
+    <field name="takesValues" id="24" type="int32" description="1: added keys bring their last values, if the topic keeps them"/>
+    <field name="isInSnapshot" id="25" type="int32" description="1: the end of a snapshot of last values is still to come"/>
+    <field name="conflates" id="26" type="int32" description="1: last values follow the snapshot, in any order; 0: all messages"/>
+    <field name="snapshotOffset" id="27" type="int64" description="Of the SnapshotMark that started the last snapshot; -1 for a new snapshot"/>
+    <field name="resumeOffset" id="28" type="int64" description="The client has the last values before this offset"/>
     <group name="tagHashes" id="10" dimensionType="groupSizeEncoding">
       <field name="tagHash" id="11" type="int64"/>
     </group>
@@ -750,16 +761,6 @@
     <field name="reachedLimit" id="8" type="int64" description="As in TopicReply"/>
   </sbe:message>
 
-  <sbe:message name="PullLastValues" id="116" description="Precedes a Pull that reads last values; its queueOffset is the highest maxQueueOffset that the client has received">
-    <field name="sessionId" id="1" type="int64"/>
-    <field name="sequence" id="2" type="int64"/>
-    <field name="pullId" id="3" type="int64"/>
-    <field name="snapshotOffset" id="4" type="int64" description="Of the SnapshotMark that started the last snapshot; -1 for a new snapshot"/>
-    <field name="resumeOffset" id="5" type="int64" description="The client has the last values before this offset"/>
-    <field name="isInSnapshot" id="6" type="int32" description="1: the end of that snapshot is still to come"/>
-    <field name="conflates" id="7" type="int32" description="1: last values follow the snapshot, in any order; 0: all messages"/>
-  </sbe:message>
-
   <sbe:message name="SnapshotMark" id="117" description="The start or the end of a snapshot of last values">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
@@ -788,18 +789,6 @@
     <field name="number" id="4" type="int32"/>
     <field name="status" id="5" type="int32"/>
     <data name="explanation" id="6" type="text" description="The pattern or the limit"/>
-  </sbe:message>
-  <sbe:message name="PullWatch" id="142" description="Precedes a Pull that selects by watch lists; the numbers are those of the queue's last WatchMark, at first that of the list">
-    <field name="sessionId" id="1" type="int64"/>
-    <field name="sequence" id="2" type="int64"/>
-    <field name="pullId" id="3" type="int64"/>
-    <field name="valuesOffset" id="4" type="int64" description="After the last value that has followed that mark; 0 if none has"/>
-    <field name="keyListId" id="5" type="int32" description="0 for all keys"/>
-    <field name="tagListId" id="6" type="int32" description="In place of the tagHashes of the Pull; 0 for none"/>
-    <field name="startedNumber" id="7" type="int32"/>
-    <field name="appliedNumber" id="8" type="int32"/>
-    <field name="completeNumber" id="9" type="int32"/>
-    <field name="takesValues" id="10" type="int32" description="1: added keys bring their last values, if the topic keeps them"/>
   </sbe:message>
   <sbe:message name="WatchMark" id="143" description="How far a pull has applied the changes of its list of keys">
     <field name="sessionId" id="1" type="int64"/>

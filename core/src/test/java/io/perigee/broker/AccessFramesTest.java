@@ -27,10 +27,8 @@ import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PolicyReadEncoder;
-import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
-import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SettingsQueryEncoder;
@@ -346,8 +344,6 @@ class AccessFramesTest extends AccessFixture
             }),
             new Case("FilterPart", "read:orders", ANY, (t, c) ->
                 c.send(c.begin(new FilterPartEncoder()).filterId(1).lengthBytes(3).putSlice(FILTER, 0, 3))),
-            new Case("PullLastValues", "client", ONLY, (t, c) -> c.send(c.begin(new PullLastValuesEncoder()))),
-            new Case("PullWatch", "read:orders", ANY, (t, c) -> c.send(c.begin(new PullWatchEncoder()))),
             new Case("Watch", "read:orders", ONLY, (t, c) ->
             {
                 final WatchEncoder watch = c.begin(new WatchEncoder()).listId(1).topicId(1).number(1).isLast(1);

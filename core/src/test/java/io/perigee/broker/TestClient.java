@@ -479,12 +479,19 @@ class TestClient
             .creditLimitBytes(credit).topicId(1).queueId(0).longPollMs(1_000).logId(logId)
             .positionTerm(positionTerm).generation(leaseGeneration).groupId(leaseGroupId)
             .filterId(filterId);
+        select(pull);
         final PullEncoder.TagHashesEncoder hashes = pull.tagHashesCount(tags.length);
         for (final long tag : tags)
         {
             hashes.next().tagHash(tag);
         }
         deliver(pull.encodedLength());
+    }
+
+    /** Name the watch lists and the last values of a pull. */
+    void select(final PullEncoder pull)
+    {
+        pull.keyListId(0).tagListId(0).startedNumber(0).isInSnapshot(0).conflates(0);
     }
 
     /** Pull a queue from its start. */
@@ -494,6 +501,7 @@ class TestClient
             .sessionId(sessionId).sequence(nextSequence).pullId(nextSequence++).queueOffset(0).lastTerm(0)
             .creditLimitBytes(100_000).topicId(topicId).queueId(queueId).longPollMs(10_000).logId(0).positionTerm(0)
             .generation(0).groupId(0).filterId(0);
+        select(pull);
         pull.tagHashesCount(0);
         deliver(pull.encodedLength());
     }

@@ -3,9 +3,8 @@ package io.perigee.broker;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullEndDecoder;
-import io.perigee.protocol.PullLastValuesEncoder;
-import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.SnapshotMarkDecoder;
@@ -88,23 +87,22 @@ class WatchClient extends TestClient
     {
         stop(pullId++);
         receivedBytes = 0;
-        if (conflates || isInSnapshot)
-        {
-            deliver(new PullLastValuesEncoder().wrapAndApplyHeader(buffer, 0, header)
-                .sessionId(sessionId).sequence(nextSequence++).pullId(pullId).snapshotOffset(snapshotOffset)
-                .resumeOffset(nextOffset).isInSnapshot(isInSnapshot ? 1 : 0).conflates(conflates ? 1 : 0)
-                .encodedLength());
-        }
-        if (number > 0)
-        {
-            deliver(new PullWatchEncoder().wrapAndApplyHeader(buffer, 0, header)
-                .sessionId(sessionId).sequence(nextSequence++).pullId(pullId).valuesOffset(valuesOffset)
-                .keyListId(hasTags ? 0 : LIST_ID).tagListId(hasTags ? LIST_ID : 0).takesValues(takesValues ? 1 : 0)
-                .startedNumber(startedNumber).appliedNumber(appliedNumber).completeNumber(completeNumber)
-                .encodedLength());
-        }
         pull(pullId, nextOffset, 0, credit, tagHashes);
         return this;
+    }
+
+    @Override
+    void select(final PullEncoder pull)
+    {
+        super.select(pull);
+        pull.snapshotOffset(snapshotOffset).resumeOffset(nextOffset).isInSnapshot(isInSnapshot ? 1 : 0)
+            .conflates(conflates ? 1 : 0);
+        if (number > 0)
+        {
+            pull.valuesOffset(valuesOffset).keyListId(hasTags ? 0 : LIST_ID).tagListId(hasTags ? LIST_ID : 0)
+                .takesValues(takesValues ? 1 : 0).startedNumber(startedNumber).appliedNumber(appliedNumber)
+                .completeNumber(completeNumber);
+        }
     }
 
     /** Step the broker, and return the new messages, refusals, ends of pulls and complete changes. */

@@ -206,7 +206,6 @@ final class FrameSamples
         watch.patternsCount(2).next().pattern("fx.EURUSD").next().pattern("eq.XNAS.>");
         add(watch, new WatchDecoder());
         add(begin(new WatchReplyEncoder()).explanation("the pattern is empty"), new WatchReplyDecoder());
-        add(begin(new PullWatchEncoder()), new PullWatchDecoder());
         add(begin(new WatchMarkEncoder()), new WatchMarkDecoder());
     }
 
@@ -230,7 +229,6 @@ final class FrameSamples
         add(begin(new TraceEncoder()), new TraceDecoder());
         add(begin(new LastValuesRequestEncoder()).topicName("prices"), new LastValuesRequestDecoder());
         add(begin(new LastValuesReplyEncoder()), new LastValuesReplyDecoder());
-        add(begin(new PullLastValuesEncoder()), new PullLastValuesDecoder());
         add(begin(new SnapshotMarkEncoder()), new SnapshotMarkDecoder());
         add(begin(new GapReportEncoder()).groupName("risk"), new GapReportDecoder());
         add(begin(new WaitQueryEncoder()), new WaitQueryDecoder());

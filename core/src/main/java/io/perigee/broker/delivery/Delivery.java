@@ -22,7 +22,7 @@ import io.perigee.broker.delivery.queue.TailReader;
 import io.perigee.broker.delivery.queue.VerifiedRecordReader;
 import io.perigee.broker.delivery.sql.FilterAdapter;
 import io.perigee.broker.delivery.sql.FilterEvaluator;
-import io.perigee.broker.delivery.values.LastValueAdapter;
+import io.perigee.broker.delivery.values.LastValueReader;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
@@ -48,10 +48,8 @@ import io.perigee.protocol.GapReportDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PassRequestDecoder;
 import io.perigee.protocol.PullDecoder;
-import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
-import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WatchDecoder;
 import io.perigee.transport.FrameAction;
@@ -92,7 +90,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final FilterEvaluator evaluator;
     private final FilterAdapter filters;
     private final WatchAdapter watches;
-    private final LastValueAdapter values;
+    private final LastValueReader values;
     private final LastValueFeed lastValues;
     private final LogShipper shipper;
     private final BrokerPositions positions;
@@ -128,7 +126,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
         this.filters = new FilterAdapter(ctx, evaluator, filterMemory);
         this.lastValues = dispatcher.lastValues();
-        this.values = new LastValueAdapter(lastValues, records);
+        this.values = new LastValueReader(lastValues, records);
         final VerifiedRecordReader verified =
             new VerifiedRecordReader(hotTail, log.newReader(), records.budget().cache(), damaged);
         this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(hotTail, records),
@@ -287,15 +285,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 openPull(session);
                 break;
 
-            case PullLastValuesDecoder.TEMPLATE_ID:
-                values.onRequest(
-                    session, new PullLastValuesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
-                break;
-
-            case PullWatchDecoder.TEMPLATE_ID:
-                watches.onPullWatch(session, new PullWatchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
-                break;
-
             case PullStopDecoder.TEMPLATE_ID:
                 stopDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 final PullSession stopped = session.pulls.get(stopDecoder.pullId());
@@ -340,7 +329,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         session.pulls.clear();
         passes.remove(session);
         filters.remove(session);
-        values.remove(session);
         watches.remove(session);
         shipper.remove(session);
         publisher.close(session, status, nowNs());
@@ -413,8 +401,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         {
             filters.open(cursor, queuePulls, pullDecoder.filterId(), nowNs());
         }
-        values.open(cursor, queuePulls);
-        watches.open(cursor, tags);
+        values.open(cursor, queuePulls, pullDecoder);
+        watches.open(cursor, pullDecoder, tags);
         pulls.add(cursor.pull, nowNs());
     }
 }

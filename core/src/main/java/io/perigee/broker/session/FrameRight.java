@@ -37,10 +37,8 @@ import io.perigee.protocol.PeerMessageDecoder;
 import io.perigee.protocol.PolicyApplyDecoder;
 import io.perigee.protocol.PolicyReadDecoder;
 import io.perigee.protocol.PullDecoder;
-import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullLogDecoder;
 import io.perigee.protocol.PullStopDecoder;
-import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.RecallDecoder;
 import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
@@ -79,11 +77,11 @@ public enum FrameRight
         SendDelayedDecoder.TEMPLATE_ID, SendStepDecoder.TEMPLATE_ID, ShortSendDecoder.TEMPLATE_ID,
         SendHalfDecoder.TEMPLATE_ID, RecallDecoder.TEMPLATE_ID),
     /** Delivery checks the topic and group of the pull, when it opens and at each turn. */
-    READ(PullDecoder.TEMPLATE_ID, PullLastValuesDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
+    READ(PullDecoder.TEMPLATE_ID, CreditDecoder.TEMPLATE_ID,
         PullStopDecoder.TEMPLATE_ID, PullLogDecoder.TEMPLATE_ID, PassRequestDecoder.TEMPLATE_ID,
         GapReportDecoder.TEMPLATE_ID, DirectReportDecoder.TEMPLATE_ID),
     /** Needs the right to read some topic. Delivery also checks the topic of a watch list. */
-    READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID, PullWatchDecoder.TEMPLATE_ID),
+    READ_ANY(FilterPartDecoder.TEMPLATE_ID, WatchDecoder.TEMPLATE_ID),
     /** The sequencer checks the right that the kind of the request declares. */
     OF_KIND(TopicCreateDecoder.TEMPLATE_ID, TopicDescribeDecoder.TEMPLATE_ID, TopicAlterDecoder.TEMPLATE_ID,
         TopicDeleteDecoder.TEMPLATE_ID, BrokerAlterDecoder.TEMPLATE_ID, BrokerRemoveDecoder.TEMPLATE_ID,

@@ -10,9 +10,7 @@ import io.perigee.broker.watch.SessionList;
 import io.perigee.broker.watch.WatchLists;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullDecoder;
-import io.perigee.protocol.PullWatchDecoder;
 import io.perigee.protocol.WatchDecoder;
 import io.perigee.protocol.WatchReplyEncoder;
 import io.perigee.protocol.watch.KeyPattern;
@@ -66,12 +64,9 @@ public final class WatchAdapter
 
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final WatchDecoder part = new WatchDecoder();
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final WatchReplyEncoder reply = new WatchReplyEncoder();
     private final WatchLists lists;
     private final Map<DeliverySession, Change> changes = new IdentityHashMap<>();
-    /** The lists that each session has named for its next pull. */
-    private final Map<DeliverySession, WatchPull> nextPulls = new IdentityHashMap<>();
     private final QueuePulls pulls;
     private final WatchReader reader;
     private final SessionReceiver<DeliverySession> receiver;
@@ -118,39 +113,29 @@ public final class WatchAdapter
             patterns.count() > PATTERNS_PER_TURN ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
-    public void onPullWatch(final DeliverySession session, final PullWatchDecoder frame)
+    /** Let a new pull select by the lists or the tags of its frame, or end it. */
+    public void open(final QueueCursor cursor, final PullDecoder frame, final PullDecoder.TagHashesDecoder rows)
     {
-        nextPulls.put(session, new WatchPull(frame, reader));
-    }
-
-    /** Let a new pull select by its lists or the tags of its frame, or end it. */
-    public void open(final QueueCursor cursor, final PullDecoder.TagHashesDecoder tags)
-    {
-        final WatchPull next = nextPulls.remove(cursor.pull.session());
-        if (!cursor.pull.isOver())
+        if (cursor.pull.isOver())
         {
-            select(cursor, null != next && cursor.pull.id() == next.pullId ? next : null, tagHashes(tags));
+            return;
         }
-    }
-
-    private void select(final QueueCursor cursor, final WatchPull watch, final IntHashSet tagHashes)
-    {
-        final DeliverySession session = cursor.pull.session();
-        final SessionList keys = null == watch ? null : named(cursor, watch.keyListId, false);
-        final SessionList tags = null == watch ? null : named(cursor, watch.tagListId, true);
-        cursor.wantsAll = null == watch && null == tagHashes;
-        if (null != watch && !watch.fits(keys, tags) || null != tags && null != tagHashes)
+        final IntHashSet tagHashes = tagHashes(rows);
+        final SessionList keys = named(cursor, frame.keyListId(), false);
+        final SessionList tags = named(cursor, frame.tagListId(), true);
+        cursor.wantsAll = 0 == (frame.keyListId() | frame.tagListId() | frame.startedNumber()) && null == tagHashes;
+        if (!fits(frame, keys, tags) || null != tags && null != tagHashes)
         {
             cursor.pull.end(ErrorCode.REQUEST_INVALID);
         }
         else if (null != keys || null != tags || null != tagHashes)
         {
             final SessionList unnamed =
-                null == tagHashes ? null : lists.share(cursor.queue.topicId(), tagHashes, session.user);
+                null == tagHashes ? null : lists.share(cursor.queue.topicId(), tagHashes, cursor.pull.session().user);
             pulls.select(cursor, keys, null == tags ? unnamed : tags);
             if (null != keys)
             {
-                watch.open(cursor);
+                cursor.changes = new WatchPull(cursor, frame, reader);
             }
             lists.release(unnamed);
         }
@@ -169,7 +154,6 @@ public final class WatchAdapter
     {
         session.lists.values().forEach(lists::release);
         session.lists.clear();
-        nextPulls.remove(session);
         endChange(session);
     }
 
@@ -194,6 +178,15 @@ public final class WatchAdapter
         }
 
         return hashes;
+    }
+
+    /** Whether the lists of a pull were found, and its keys can have led to the numbers of the client. */
+    private static boolean fits(final PullDecoder frame, final SessionList keys, final SessionList tags)
+    {
+        final boolean areInOrder = 0 <= frame.completeNumber() && frame.completeNumber() <= frame.appliedNumber() &&
+            frame.appliedNumber() <= frame.startedNumber();
+        return (0 == frame.tagListId() || null != tags) &&
+            (0 == frame.keyListId() || null != keys && areInOrder && frame.startedNumber() <= keys.number());
     }
 
     private static SessionList named(final QueueCursor cursor, final int listId, final boolean hasTags)
@@ -297,20 +290,16 @@ public final class WatchAdapter
             return false;
         }
         final byte[] explanation = change.explanation.getBytes(StandardCharsets.UTF_8);
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + WatchReplyEncoder.BLOCK_LENGTH +
-            WatchReplyEncoder.explanationHeaderLength() + explanation.length))
+        if (!session.tryClaim(reply, WatchReplyEncoder.explanationHeaderLength() + explanation.length))
         {
             return false;
         }
 
-        reply.wrapAndApplyHeader(session.link().claimedBuffer(), session.link().claimedOffset(), headerEncoder)
-            .sessionId(session.id)
-            .sequence(session.nextSendSequence++)
-            .listId(change.listId)
+        reply.listId(change.listId)
             .number(change.number)
             .status(change.status.status())
             .putExplanation(explanation, 0, explanation.length);
-        session.link().commit();
+        session.commit();
         if (isAccepted)
         {
             commit(session, change);

@@ -2,20 +2,16 @@ package io.perigee.broker.delivery.keys;
 
 import io.perigee.broker.delivery.queue.KeyChanges;
 import io.perigee.broker.delivery.queue.QueueCursor;
-import io.perigee.broker.watch.SessionList;
-import io.perigee.protocol.PullWatchDecoder;
+import io.perigee.protocol.PullDecoder;
 
 /**
- * The state of a pull that names watch lists. A change of its keys is <i>due</i> at the offset where the queue ended
+ * The state of a pull with a watch list. A change of its keys is <i>due</i> at the offset where the queue ended
  * when it arrived; it is <i>started</i> while the last values of the added keys are sent, then <i>applied</i> by the
  * selection, and <i>complete</i> when the pull has also passed the newer values. Owned by the delivery agent.
  */
 final class WatchPull implements KeyChanges
 {
-    final long pullId;
-    final int keyListId;
-    final int tagListId;
-    final int firstAppliedNumber;
+    final QueueCursor cursor;
     final boolean takesValues;
 
     /** The oldest change that is not started. Later ones do not postpone it. */
@@ -32,22 +28,21 @@ final class WatchPull implements KeyChanges
     int completingNumber;
     long completingOffset;
     int completeNumber;
-    /** Null until the pull is opened. */
-    QueueCursor cursor;
 
     private final WatchReader reader;
 
-    WatchPull(final PullWatchDecoder frame, final WatchReader reader)
+    /** For a new pull whose selection has keys. */
+    WatchPull(final QueueCursor cursor, final PullDecoder frame, final WatchReader reader)
     {
+        this.cursor = cursor;
         this.reader = reader;
-        pullId = frame.pullId();
-        keyListId = frame.keyListId();
-        tagListId = frame.tagListId();
-        firstAppliedNumber = frame.appliedNumber();
         takesValues = 1 == frame.takesValues();
         startedNumber = frame.startedNumber();
         completeNumber = frame.completeNumber();
         valuesOffset = frame.valuesOffset();
+        cursor.selection.appliedNumber(frame.appliedNumber());
+        onKeysChanged();
+        onApplied(frame.appliedNumber(), takesValues ? newestOffset : 0);
     }
 
     @Override
@@ -73,26 +68,6 @@ final class WatchPull implements KeyChanges
     public boolean send()
     {
         return reader.send(this);
-    }
-
-    /** Serve a new pull whose selection has keys. */
-    void open(final QueueCursor newCursor)
-    {
-        cursor = newCursor;
-        cursor.changes = this;
-        cursor.selection.appliedNumber(firstAppliedNumber);
-        onKeysChanged();
-        onApplied(firstAppliedNumber, takesValues ? newestOffset : 0);
-    }
-
-    /** Whether its lists were found, and the keys can have led to the numbers of the client. */
-    boolean fits(final SessionList keys, final SessionList tags)
-    {
-        final boolean areInOrder =
-            0 <= completeNumber && completeNumber <= firstAppliedNumber && firstAppliedNumber <= startedNumber;
-
-        return (0 == tagListId || null != tags) &&
-            (0 == keyListId || null != keys && areInOrder && startedNumber <= keys.number());
     }
 
     void onChanged(final int number, final long endOffset)

@@ -3,12 +3,16 @@ package io.perigee.broker.delivery.values;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.ReadBudget;
+import io.perigee.broker.delivery.pull.RecordPublisher;
 import io.perigee.broker.delivery.queue.QueueCursor;
+import io.perigee.broker.delivery.queue.QueuePulls;
+import io.perigee.broker.delivery.queue.QueueSource;
 import io.perigee.broker.lastvalue.LastValue;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.lastvalue.QueueValues;
 import io.perigee.broker.lastvalue.TopicValues;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.PullDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.BitSet;
@@ -22,7 +26,7 @@ import java.util.BitSet;
  * A pass never reaches a key that changes faster than the client reads. So a conflating pull that is still behind at
  * the end of a pass continues in <i>sweeps</i>, which send the changed keys in the order of their slots, each once.
  */
-final class LastValueReader
+public final class LastValueReader
 {
     /** The part of the budget for each value or hole that is examined. */
     private static final int VALUE_LENGTH = 16;
@@ -32,11 +36,28 @@ final class LastValueReader
     private final ReadBudget budget;
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
 
-    LastValueReader(final LastValueFeed feed, final LastValuePublisher publisher, final ReadBudget budget)
+    public LastValueReader(final LastValueFeed feed, final RecordPublisher records)
     {
         this.feed = feed;
-        this.publisher = publisher;
-        this.budget = budget;
+        this.publisher = new LastValuePublisher(records);
+        this.budget = records.budget();
+    }
+
+    /** Let a new pull read last values if its frame asks for that. It ends if it has another source already. */
+    public void open(final QueueCursor cursor, final QueuePulls pulls, final PullDecoder frame)
+    {
+        if (cursor.pull.isOver() || 1 != frame.conflates() && 1 != frame.isInSnapshot())
+        {
+            return;
+        }
+        if (cursor.source() instanceof QueueSource messages)
+        {
+            cursor.pull.turnTo(new LastValueSource(messages, pulls, this, frame));
+        }
+        else
+        {
+            cursor.pull.end(ErrorCode.REQUEST_INVALID);
+        }
     }
 
     /** As {@link PullSource#send}. */

@@ -6,6 +6,7 @@ import io.perigee.broker.delivery.queue.QueuePulls;
 import io.perigee.broker.delivery.queue.QueueSource;
 import io.perigee.broker.lastvalue.LastValue;
 import io.perigee.broker.lastvalue.TopicValues;
+import io.perigee.protocol.PullDecoder;
 
 import java.util.BitSet;
 
@@ -40,18 +41,15 @@ final class LastValueSource extends CursorSource
 
     /** @param messages follow the snapshot, unless the pull conflates. */
     LastValueSource(
-        final QueueSource messages,
-        final QueuePulls pulls,
-        final LastValueReader reader,
-        final LastValueAdapter.Request request)
+        final QueueSource messages, final QueuePulls pulls, final LastValueReader reader, final PullDecoder frame)
     {
         super(messages.cursor, pulls);
         this.messages = messages;
         this.reader = reader;
-        conflates = request.conflates();
-        isInSnapshot = request.isInSnapshot();
-        snapshotOffset = Math.max(NONE, request.snapshotOffset());
-        sentOffset = Math.max(0, request.resumeOffset());
+        conflates = 1 == frame.conflates();
+        isInSnapshot = 1 == frame.isInSnapshot();
+        snapshotOffset = Math.max(NONE, frame.snapshotOffset());
+        sentOffset = Math.max(0, frame.resumeOffset());
         seenOffset = sentOffset;
     }
 

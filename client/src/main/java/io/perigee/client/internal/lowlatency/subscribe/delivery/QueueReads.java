@@ -103,7 +103,7 @@ public final class QueueReads extends PullStream<QueueRead>
         }
         read.position().readFrom(session.handshake().logId(), session.handshake().term());
         read.pull().start(++lastPullId, creditBytes, false);
-        if (requests.pull(read, LONG_POLL_MS) > 0)
+        if (requests.pull(read, 0, 0, LONG_POLL_MS) > 0)
         {
             reads.put(lastPullId, read);
         }

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
+import io.perigee.protocol.PullEncoder;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -92,6 +93,12 @@ public class PullCursor
     public boolean isLastValue(final long queueOffset)
     {
         return false;
+    }
+
+    /** Complete the frame of the next pull, which names the position and the selection. */
+    void onPull(final PullEncoder frame)
+    {
+        keys.onPull(frame, false);
     }
 
     /** The broker sends messages where this subscriber has asked for them. */

@@ -1,12 +1,12 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.PullWatchEncoder;
+import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.WatchMarkDecoder;
 
 /**
  * The keys that a queue is read for: all, which the default methods describe, or those of a watch list.
- * {@link QueueWatch} defines the terms. Either goes with each {@link QueueKind}.
+ * {@link QueueWatch} defines the terms.
  * <p>
  * Each message calls these methods. With two implementations the compiler inlines the calls; with a third it may not.
  */
@@ -84,8 +84,8 @@ public interface QueueKeys
     {
     }
 
-    /** Name the list in the frame that precedes a pull. */
-    default void onPull(final PullWatchEncoder frame, final boolean startsSnapshot)
+    /** Name the list in the frame of a pull. */
+    default void onPull(final PullEncoder frame, final boolean startsSnapshot)
     {
     }
 

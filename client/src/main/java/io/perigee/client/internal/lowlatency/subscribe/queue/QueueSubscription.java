@@ -5,7 +5,6 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.platform.invariant.Transitions;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WatchMarkDecoder;
-import org.agrona.concurrent.NanoClock;
 
 import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition.UNKNOWN;
 
@@ -16,10 +15,9 @@ import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePositio
  * <li>The queue is <i>located</i>: it continues at its own position, at the offset of the group, or at its start.</li>
  * <li>It is pulled, and pulled again whenever a pull ends. After a refusal it pauses first.</li>
  * </ol>
- * Two parts, which are chosen when the queue is created, decide what a pull brings: the {@link QueueKind} and the
- * {@link QueueKeys}.
+ * A pull brings all messages of its {@link QueueKeys} in order, unless this is a {@link LastValueQueue}.
  */
-public final class QueueSubscription extends PullCursor
+public sealed class QueueSubscription extends PullCursor permits LastValueQueue
 {
     /**
      * Steps of a session.
@@ -44,7 +42,6 @@ public final class QueueSubscription extends PullCursor
     private final TopicSubscription topic;
     private final QueueCommit commit = new QueueCommit();
     private final QueueLease lease = new QueueLease();
-    private final QueueKind kind;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private boolean isLocating;
@@ -66,7 +63,6 @@ public final class QueueSubscription extends PullCursor
     {
         super(topic, queueId, topic.newQueueKeys());
         this.topic = topic;
-        this.kind = topic.newKind(this);
     }
 
     public TopicSubscription topic()
@@ -78,11 +74,6 @@ public final class QueueSubscription extends PullCursor
     public long startOffset()
     {
         return topic.startOffset(queueId);
-    }
-
-    QueueKind kind()
-    {
-        return kind;
     }
 
     public QueueCommit commit()
@@ -278,10 +269,6 @@ public final class QueueSubscription extends PullCursor
     /** The broker does not have the queue any more. Called between two sessions. */
     void end(final ErrorCode code, final SubscriptionListener listener)
     {
-        if (State.NOT_OWNED != state)
-        {
-            kind.onQueueEnded(listener);
-        }
         listener.onQueueEnded(topic.name(), queueId, code);
         pull.end();
         commit.forget();
@@ -350,7 +337,6 @@ public final class QueueSubscription extends PullCursor
         position.moveTo(newPosition);
         isAtStart = false;
         keys.onMoved();
-        kind.onSought(newPosition.queueOffset());
         isSought = true;
         loss = null;
         clearRefusal();
@@ -372,26 +358,22 @@ public final class QueueSubscription extends PullCursor
         refusal = ErrorCode.OK;
     }
 
+    /** Whether the broker sends last values now, and not all messages. */
     public boolean readsLastValues()
     {
-        return kind.readsLastValues();
+        return false;
     }
 
+    /** Whether the application has yet to get the end of a snapshot. */
     public boolean awaitsSnapshot()
     {
-        return kind.awaitsSnapshot() && State.NOT_OWNED != state;
-    }
-
-    @Override
-    public boolean isLastValue(final long queueOffset)
-    {
-        return kind.isLastValue(queueOffset);
+        return false;
     }
 
     /** The offset before which nothing is left to read. Conflated values arrive in any order. */
-    private long resumeOffset()
+    long resumeOffset()
     {
-        return kind.resumeOffset(position.nextOffset());
+        return position.nextOffset();
     }
 
     public Subscriber.Position positionToStore()
@@ -401,29 +383,8 @@ public final class QueueSubscription extends PullCursor
     }
 
     @Override
-    public int creditBytes(final int usualBytes)
-    {
-        return kind.creditBytes(usualBytes);
-    }
-
-    @Override
-    public int renewCredit(final int usualBytes, final NanoClock clock)
-    {
-        kind.renewCredit(usualBytes, clock);
-        return creditBytes(usualBytes);
-    }
-
-    @Override
-    public void onRecords(final long endOffset, final long drainCount)
-    {
-        onConfirmed();
-        kind.onRecords(endOffset, drainCount);
-    }
-
-    @Override
     public void onReadTo(final long queueOffset)
     {
-        kind.onReadTo(queueOffset);
         if (keys.isWatchList() && queueOffset > position.nextOffset())
         {
             // Otherwise the next session has the broker read every record since the last message of a watched key.
@@ -432,17 +393,10 @@ public final class QueueSubscription extends PullCursor
         position.skipTo(queueOffset);
     }
 
-    /** Returns false if the pull has not asked for last values. */
+    /** A snapshot starts or ends. Returns false if the pull has not asked for last values. */
     public boolean onSnapshotMark(final boolean isEnd, final long queueOffset)
     {
-        if (!kind.onSnapshotMark(isEnd, queueOffset))
-        {
-            return false;
-        }
-
-        onConfirmed();
-        keys.onMoved();
-        return true;
+        return false;
     }
 
     public void onWatchMark(final WatchMarkDecoder mark)
@@ -450,7 +404,6 @@ public final class QueueSubscription extends PullCursor
         onConfirmed();
         onReadTo(mark.nextQueueOffset());
         maxOffset = mark.maxQueueOffset();
-        kind.onWatchMark();
         keys.onMark(mark);
     }
 
@@ -480,11 +433,11 @@ public final class QueueSubscription extends PullCursor
         isPaused = false;
     }
 
-    private void moveTo(final long queueOffset)
+    /** The broker or the group moves the queue, so that messages are left out or repeated. */
+    void moveTo(final long queueOffset)
     {
         position.moveTo(queueOffset);
         isAtStart = false;
-        kind.onMoved();
     }
 
     private State afterGroupOffset()

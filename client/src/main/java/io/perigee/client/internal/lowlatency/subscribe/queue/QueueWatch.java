@@ -1,7 +1,7 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.PullWatchEncoder;
+import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.WatchMarkDecoder;
 import io.perigee.protocol.watch.WatchList;
 
@@ -162,13 +162,13 @@ final class QueueWatch implements QueueKeys
 
     /** The first pull, and one that starts a snapshot, read with the list as the broker has it. */
     @Override
-    public void onPull(final PullWatchEncoder frame, final boolean startsSnapshot)
+    public void onPull(final PullEncoder frame, final boolean startsSnapshot)
     {
         if (0 == startedNumber || startsSnapshot)
         {
             takeAcceptedList();
         }
-        frame.keyListId(isWhole ? 0 : keys.listId()).valuesOffset(valuesOffset)
+        frame.keyListId(isWhole ? 0 : keys.listId()).valuesOffset(valuesOffset).takesValues(takesValues ? 1 : 0)
             .startedNumber(startedNumber).appliedNumber(appliedNumber).completeNumber(completeNumber);
     }
 

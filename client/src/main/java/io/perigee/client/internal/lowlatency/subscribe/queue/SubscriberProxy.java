@@ -14,10 +14,8 @@ import io.perigee.protocol.LeaseRequestEncoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PullEncoder;
-import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
-import io.perigee.protocol.PullWatchEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
@@ -35,8 +33,6 @@ public final class SubscriberProxy extends RequestProxy
     private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
     private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
     private final PullEncoder pullEncoder = new PullEncoder();
-    private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
-    private final PullWatchEncoder pullWatchEncoder = new PullWatchEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final PassRequestEncoder passRequestEncoder = new PassRequestEncoder();
@@ -112,32 +108,11 @@ public final class SubscriberProxy extends RequestProxy
 
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
     {
-        final long selected = pullWatch(queue, queue.kind().needsSnapshot());
-        final long announced = selected > 0 && queue.readsLastValues() ? pullLastValues(queue) : selected;
-        if (announced <= 0)
-        {
-            return announced;
-        }
-
-        encodePull(queue, longPollMs);
-        pullEncoder.generation(queue.lease().generation()).groupId(queue.lease().isHeld() ? membership.groupId() : 0);
-        queue.kind().onPull(pullEncoder);
-        return write(pullEncoder.encodedLength());
+        return pull(queue, queue.lease().isHeld() ? membership.groupId() : 0, queue.lease().generation(), longPollMs);
     }
 
-    /** Pull a queue without a lease and without last values. */
-    public long pull(final PullCursor queue, final int longPollMs)
-    {
-        final long selected = pullWatch(queue, false);
-        if (selected <= 0)
-        {
-            return selected;
-        }
-        encodePull(queue, longPollMs);
-        return write(pullEncoder.encodedLength());
-    }
-
-    private void encodePull(final PullCursor queue, final int longPollMs)
+    /** @param groupId 0 without a lease. */
+    public long pull(final PullCursor queue, final int groupId, final long generation, final int longPollMs)
     {
         final long[] tagHashes = queue.selection().tagHashes();
         final PullEncoder.TagHashesEncoder hashes = pullEncoder
@@ -151,36 +126,20 @@ public final class SubscriberProxy extends RequestProxy
             .longPollMs(longPollMs)
             .logId(queue.position().logId())
             .positionTerm(queue.position().term())
-            .generation(0)
-            .groupId(0)
+            .generation(generation)
+            .groupId(groupId)
             .filterId(queue.selection().filterId())
+            .tagListId(queue.selection().tagListId())
+            .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0).takesValues(0)
+            .isInSnapshot(0).conflates(0).snapshotOffset(0).resumeOffset(0)
             .tagHashesCount(tagHashes.length);
         for (final long hash : tagHashes)
         {
             hashes.next().tagHash(hash);
         }
-    }
+        queue.onPull(pullEncoder);
 
-    /** Name the lists of the next pull, if it has any. */
-    private long pullWatch(final PullCursor queue, final boolean startsSnapshot)
-    {
-        if (!queue.keys().isWatchList() && 0 == queue.selection().tagListId())
-        {
-            return 1;
-        }
-        pullWatchEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(queue.pull().id())
-            .tagListId(queue.selection().tagListId())
-            .takesValues(queue.selection().readsLastValues() ? 1 : 0)
-            .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0);
-        queue.keys().onPull(pullWatchEncoder, startsSnapshot);
-        return write(pullWatchEncoder.encodedLength());
-    }
-
-    private long pullLastValues(final QueueSubscription queue)
-    {
-        queue.kind().onPull(lastValuesEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(queue.pull().id()));
-        return write(lastValuesEncoder.encodedLength());
+        return write(pullEncoder.encodedLength());
     }
 
     /** Pull topics in log order, after a bookmark. */

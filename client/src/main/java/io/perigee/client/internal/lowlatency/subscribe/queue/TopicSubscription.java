@@ -112,12 +112,6 @@ public final class TopicSubscription extends TopicSelection
         return hasWatchList() ? new QueueWatch(keys, filter.readsLastValues()) : QueueKeys.ALL;
     }
 
-    QueueKind newKind(final PullCursor queue)
-    {
-        return filter.readsLastValues() ?
-            new LastValueRead(queue, filter.conflationCreditBytes() > 0, this::creditBytes) : QueueKind.EVERY_MESSAGE;
-    }
-
     /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
     public boolean hasTimedStart(final boolean hasGroup)
     {
@@ -323,7 +317,9 @@ public final class TopicSubscription extends TopicSelection
         knownQueues = Arrays.copyOf(knownQueues, Math.max(count, knownCount));
         for (int i = knownCount; i < count; i++)
         {
-            knownQueues[i] = new QueueSubscription(this, filter.hasAllQueues() ? i : queueIds[i]);
+            final int queueId = filter.hasAllQueues() ? i : queueIds[i];
+            knownQueues[i] = !filter.readsLastValues() ? new QueueSubscription(this, queueId) :
+                new LastValueQueue(this, queueId, filter.conflationCreditBytes() > 0);
             knownQueues[i].loss(QueueLoss.of(Gap.DELETION, i < unreadCounts.length ? unreadCounts[i] : 0));
         }
         queues = Arrays.copyOf(knownQueues, count);
