@@ -48,24 +48,6 @@ final class LogSessions extends SessionPair
         return delivery;
     }
 
-    ErrorCode fault()
-    {
-        if (ErrorCode.OK != stopCode())
-        {
-            return stopCode();
-        }
-        return isOnlyStale() ? source.fault() : connection.fault();
-    }
-
-    String faultDetail()
-    {
-        if (ErrorCode.OK != stopCode())
-        {
-            return stopDetail();
-        }
-        return isOnlyStale() ? source.explanation() : connection.explanation();
-    }
-
     @Override
     void onOpen()
     {
@@ -126,14 +108,9 @@ final class LogSessions extends SessionPair
         followDelivery();
     }
 
-    private boolean isOnlyStale()
-    {
-        return ErrorCode.OK == connection.fault() && ErrorCode.OK != source.fault();
-    }
-
     private void pollStart()
     {
-        if (isDescribed && isAtItsBroker && ErrorCode.OK == stopCode() && session.isOpen() &&
+        if (isDescribed && isAtItsBroker && !isStopped() && session.isOpen() &&
             delivery.session().isOpen())
         {
             final SessionHandshake lane = delivery.session().handshake();

@@ -1,15 +1,11 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
 import io.perigee.client.Bookmark;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.LogProgress;
-import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
-import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
@@ -23,18 +19,17 @@ import java.time.Duration;
  */
 public final class LogSubscriber extends PolledSubscriber
 {
-    private final ClientContext context;
     private final LogSessions sessions;
     private final LogProgress progress;
 
     /** @throws PerigeeException if the subscription has an option that log order excludes. */
     public LogSubscriber(final ClientContext context, final Subscription subscription)
     {
-        super(context, subscription);
         check(subscription);
-        this.context = context;
-        this.sessions = new LogSessions(context, subscription);
-        this.progress = sessions.progress;
+        final LogSessions opened = new LogSessions(context, subscription);
+        super(context, subscription, opened);
+        this.sessions = opened;
+        this.progress = opened.progress;
     }
 
     /**
@@ -54,18 +49,6 @@ public final class LogSubscriber extends PolledSubscriber
     public Bookmark afterDamage()
     {
         return sessions.delivery.afterDamage();
-    }
-
-    @Override
-    public void stopPoll()
-    {
-        sessions.delivery.invoker().stopPoll();
-    }
-
-    @Override
-    int pollSessions(final MessageHandler handler, final int limit)
-    {
-        return sessions.poll(handler, limit);
     }
 
     @Override
@@ -104,24 +87,6 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     @Override
-    public boolean isConnected()
-    {
-        return sessions.isConnected() && !isClosed();
-    }
-
-    @Override
-    public ErrorCode fault()
-    {
-        return guard.isClientClosed() ? ErrorCode.CLIENT_CLOSED : sessions.fault();
-    }
-
-    @Override
-    public String faultDetail()
-    {
-        return sessions.faultDetail();
-    }
-
-    @Override
     public void watch(final String topic, final String... patterns)
     {
         throw noWatchList();
@@ -136,74 +101,14 @@ public final class LogSubscriber extends PolledSubscriber
     @Override
     public PerigeeException refusal(final String topic)
     {
-        return sessions.connection.hasAccessFault() || ErrorCode.ACCESS_DENIED == fault() ?
+        return connection.hasAccessFault() || ErrorCode.ACCESS_DENIED == fault() ?
             new PerigeeException(fault(), faultDetail()) : null;
-    }
-
-    @Override
-    public ErrorCode lastSessionEnd()
-    {
-        return sessions.connection.lastSessionEnd();
-    }
-
-    @Override
-    public BrokerInfo broker()
-    {
-        return sessions.connection.broker();
-    }
-
-    @Override
-    public int topicId(final String topic)
-    {
-        final TopicSubscription known = sessions.topics.topic(topic);
-        return null == known ? 0 : known.topicId();
-    }
-
-    @Override
-    public String topic(final int topicId)
-    {
-        final TopicSubscription known = sessions.topics.topic(topicId);
-        return null == known ? null : known.name();
-    }
-
-    @Override
-    public int queueCount(final String topic)
-    {
-        final TopicSubscription known = sessions.topics.topic(topic);
-        return null == known ? 0 : known.queueCount();
-    }
-
-    @Override
-    public void awaitConnected(final Duration timeout)
-    {
-        if (isClosed())
-        {
-            throw new IllegalStateException("the subscriber is closed");
-        }
-
-        final Deadline deadline = new Deadline(context, timeout);
-        sessions.connection.clearFault();
-        while (!isConnected())
-        {
-            poll((message) -> {}, 0);
-            if (!isConnected())
-            {
-                sessions.connection.check(deadline);
-                deadline.idle(0);
-            }
-        }
     }
 
     @Override
     public void close()
     {
         closeNow();
-    }
-
-    @Override
-    void closeSessions()
-    {
-        sessions.close();
     }
 
     @Override
@@ -269,24 +174,6 @@ public final class LogSubscriber extends PolledSubscriber
     public Runnable deferHandled(final long position)
     {
         return null;
-    }
-
-    @Override
-    public long nextOffset(final int topicId, final int queueId)
-    {
-        return QueuePosition.UNKNOWN;
-    }
-
-    @Override
-    public long maxOffset(final int topicId, final int queueId)
-    {
-        return QueuePosition.UNKNOWN;
-    }
-
-    @Override
-    public long missedMessages(final int topicId, final int queueId)
-    {
-        return 0;
     }
 
     private static void check(final Subscription subscription)

@@ -1,19 +1,14 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.DirectReadState;
-import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.QueueStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
-import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.WatchedKeys;
 import io.perigee.protocol.ErrorCode;
@@ -34,14 +29,9 @@ import static io.perigee.client.ClientContext.CLOSE_TIMEOUT;
  */
 public final class QueueSubscriber extends PolledSubscriber
 {
-    private static final MessageHandler NO_HANDLER = (message) -> {};
-
-    private final ClientContext context;
     private final Subscription subscription;
     private final SubscriberSessions sessions;
-    private final SubscriberTopics topics;
     private final GroupMembership membership;
-    private final Connection connection;
     private final OffsetCommits commits;
     private final QueueStream delivery;
 
@@ -59,13 +49,10 @@ public final class QueueSubscriber extends PolledSubscriber
     private QueueSubscriber(
         final ClientContext context, final Subscription subscription, final SubscriberSessions sessions)
     {
-        super(context, subscription);
-        this.context = context;
+        super(context, subscription, sessions);
         this.subscription = subscription;
         this.sessions = sessions;
-        this.topics = sessions.topics;
         this.membership = sessions.membership;
-        this.connection = sessions.connection;
         this.commits = sessions.commits;
         this.delivery = sessions.delivery;
     }
@@ -73,24 +60,6 @@ public final class QueueSubscriber extends PolledSubscriber
     public OffsetCommits commits()
     {
         return commits;
-    }
-
-    @Override
-    public void stopPoll()
-    {
-        sessions.delivery.stopPoll();
-    }
-
-    @Override
-    int pollSessions(final MessageHandler handler, final int limit)
-    {
-        return sessions.poll(handler, limit);
-    }
-
-    @Override
-    public boolean isConnected()
-    {
-        return sessions.isConnected() && !isClosed();
     }
 
     @Override
@@ -148,31 +117,6 @@ public final class QueueSubscriber extends PolledSubscriber
     }
 
     @Override
-    public ErrorCode fault()
-    {
-        if (guard.isClientClosed())
-        {
-            return ErrorCode.CLIENT_CLOSED;
-        }
-        final ErrorCode fault = ownFault();
-        return ErrorCode.OK == fault ? sessions.source.fault() : fault;
-    }
-
-    @Override
-    public String faultDetail()
-    {
-        if (ErrorCode.OK != sessions.stopCode())
-        {
-            return sessions.stopDetail();
-        }
-        if (ErrorCode.OK == ownFault() && ErrorCode.OK != sessions.source.fault())
-        {
-            return sessions.source.explanation();
-        }
-        return hasSessionFault() ? connection.explanation() : sessions.refusals.faultDetail();
-    }
-
-    @Override
     public PerigeeException refusal(final String topic)
     {
         if (connection.hasAccessFault())
@@ -185,48 +129,15 @@ public final class QueueSubscriber extends PolledSubscriber
     }
 
     @Override
-    public ErrorCode lastSessionEnd()
-    {
-        return connection.lastSessionEnd();
-    }
-
-    @Override
     public DirectReadState directReadState()
     {
-        return null == delivery.direct() ? DirectReadState.OFF : delivery.direct().state();
+        return delivery.direct().state();
     }
 
     @Override
     public long directMessages()
     {
-        return null == delivery.direct() ? 0 : delivery.direct().messageCount();
-    }
-
-    @Override
-    public BrokerInfo broker()
-    {
-        return connection.broker();
-    }
-
-    @Override
-    public int topicId(final String topic)
-    {
-        final TopicSubscription known = topics.topic(topic);
-        return null == known ? 0 : known.topicId();
-    }
-
-    @Override
-    public String topic(final int topicId)
-    {
-        final TopicSubscription known = topics.topic(topicId);
-        return null == known ? null : known.name();
-    }
-
-    @Override
-    public int queueCount(final String topic)
-    {
-        final TopicSubscription known = topics.topic(topic);
-        return null == known ? 0 : known.queueCount();
+        return delivery.direct().messageCount();
     }
 
     @Override
@@ -325,58 +236,6 @@ public final class QueueSubscriber extends PolledSubscriber
     }
 
     @Override
-    public long nextOffset(final int topicId, final int queueId)
-    {
-        final QueueSubscription queue = queue(topicId, queueId);
-        return null == queue ? QueuePosition.UNKNOWN : queue.position().nextOffset();
-    }
-
-    @Override
-    public long missedMessages(final int topicId, final int queueId)
-    {
-        final QueueSubscription queue = queue(topicId, queueId);
-        return null == queue ? 0 : queue.missedMessages();
-    }
-
-    @Override
-    public long maxOffset(final int topicId, final int queueId)
-    {
-        final QueueSubscription queue = queue(topicId, queueId);
-        return null == queue ? QueuePosition.UNKNOWN : queue.maxOffset();
-    }
-
-    @Override
-    public long minOffset(final int topicId, final int queueId)
-    {
-        final QueueSubscription queue = queue(topicId, queueId);
-        return null == queue ? QueuePosition.UNKNOWN : queue.minOffset();
-    }
-
-    @Override
-    public void awaitConnected(final Duration timeout)
-    {
-        if (isClosed())
-        {
-            throw new IllegalStateException("the subscriber is closed");
-        }
-        final Deadline deadline = new Deadline(context, timeout);
-        connection.clearFault();
-        while (!isConnected())
-        {
-            poll(NO_HANDLER, 0);
-            if (!isConnected())
-            {
-                connection.check(deadline);
-                deadline.idle(0);
-            }
-            else if (topics.areAllDenied())
-            {
-                throw new PerigeeException(ErrorCode.ACCESS_DENIED, faultDetail());
-            }
-        }
-    }
-
-    @Override
     public boolean awaitCommits(final Duration timeout)
     {
         return awaitCommits(new Deadline(context, timeout));
@@ -413,12 +272,6 @@ public final class QueueSubscriber extends PolledSubscriber
     }
 
     @Override
-    void closeSessions()
-    {
-        sessions.close();
-    }
-
-    @Override
     public boolean tryRelease()
     {
         return guard.run(sessions::tryRelease);
@@ -452,21 +305,6 @@ public final class QueueSubscriber extends PolledSubscriber
         return known.keys();
     }
 
-    private ErrorCode ownFault()
-    {
-        if (ErrorCode.OK != sessions.stopCode())
-        {
-            return sessions.stopCode();
-        }
-
-        return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
-    }
-
-    private boolean hasSessionFault()
-    {
-        return !isConnected() || ErrorCode.OK != connection.fault();
-    }
-
     private boolean awaitCommits(final Deadline deadline)
     {
         flushCommits();
@@ -497,11 +335,5 @@ public final class QueueSubscriber extends PolledSubscriber
         {
             guard.leave(outer);
         }
-    }
-
-    private QueueSubscription queue(final int topicId, final int queueId)
-    {
-        final TopicSubscription topic = topics.topic(topicId);
-        return null == topic ? null : topic.queue(queueId);
     }
 }

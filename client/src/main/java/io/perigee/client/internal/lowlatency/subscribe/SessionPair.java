@@ -146,15 +146,32 @@ abstract class SessionPair implements ConnectionHandler
         }
     }
 
-    /** OK unless the subscriber has stopped for good. */
-    final ErrorCode stopCode()
+    /** Why the subscriber does not read all that it should; OK if it does. */
+    final ErrorCode fault()
     {
-        return null == stop ? ErrorCode.OK : stop.code();
+        return null != stop ? stop.code() : ErrorCode.OK == ownFault() ? source.fault() : ownFault();
     }
 
-    final String stopDetail()
+    final String faultDetail()
     {
-        return stopDetail;
+        final boolean isOnlyStale = ErrorCode.OK == ownFault() && ErrorCode.OK != source.fault();
+        return null != stop ? stopDetail : isOnlyStale ? source.explanation() : ownFaultDetail();
+    }
+
+    /** The fault while the subscriber runs, apart from a stale replica. */
+    ErrorCode ownFault()
+    {
+        return connection.fault();
+    }
+
+    String ownFaultDetail()
+    {
+        return connection.explanation();
+    }
+
+    final boolean isStopped()
+    {
+        return null != stop;
     }
 
     final boolean wasConnected()

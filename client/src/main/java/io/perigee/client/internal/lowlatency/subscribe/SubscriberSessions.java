@@ -145,6 +145,18 @@ final class SubscriberSessions extends SessionPair
         return setup.isDone() && delivery.isPulling() && leases.isSettled();
     }
 
+    @Override
+    ErrorCode ownFault()
+    {
+        return hasSessionFault() ? connection.fault() : refusals.fault();
+    }
+
+    @Override
+    String ownFaultDetail()
+    {
+        return hasSessionFault() ? connection.explanation() : refusals.faultDetail();
+    }
+
     boolean leaveGroup()
     {
         return isConnected() && (leases.hasLeft() || leases.leave());
@@ -193,6 +205,11 @@ final class SubscriberSessions extends SessionPair
         return Stream.of(Gap.values())
             .filter((gap) -> skipsAll || !makesSteps && ReportingListener.takes(subscription.listener(), gap))
             .collect(Collectors.toSet());
+    }
+
+    private boolean hasSessionFault()
+    {
+        return !isConnected() || ErrorCode.OK != connection.fault();
     }
 
     private Pulls pulls()

@@ -135,6 +135,12 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         session.close();
     }
 
+    /** Make the message that the handler has now the last one of this poll. */
+    public void stopPoll()
+    {
+        invoker.stopPoll();
+    }
+
     public HandlerInvoker invoker()
     {
         return invoker;

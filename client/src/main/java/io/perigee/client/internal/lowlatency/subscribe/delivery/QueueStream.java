@@ -157,7 +157,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, room) : 0);
     }
 
-    /** Make the message that the handler has now the last one of this poll. */
+    @Override
     public void stopPoll()
     {
         invoker.stopPoll();
