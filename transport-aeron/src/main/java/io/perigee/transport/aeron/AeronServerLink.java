@@ -212,7 +212,7 @@ final class AeronServerLink extends AeronLink
      */
     boolean handshake(final long nowNs)
     {
-        if (image().isClosed() || isClosed() || nowNs - startNs > handshakeTimeoutNs)
+        if (image().isClosed() || isClosed() || nowNs - startNs > handshakeTimeoutNs && !isClientConnected())
         {
             close();
             return false;
@@ -239,6 +239,12 @@ final class AeronServerLink extends AeronLink
 
             return false;
         }
+    }
+
+    /** Whether the client has connected to its responses. The rest of the handshake waits only for this server. */
+    boolean isClientConnected()
+    {
+        return null != responses && responses.isConnected();
     }
 
     private boolean isReady(final boolean isOverdue)
