@@ -315,7 +315,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         for (final String entry : get(SHARED_TOPICS).isEmpty() ? new String[0] : get(SHARED_TOPICS).split(" *, *"))
         {
             final boolean isStated = entry.endsWith(UNENCRYPTED);
-            final String name = entry.substring(0, entry.length() - (isStated ? UNENCRYPTED.length() : 0));
+            final String name = sharedTopicName(entry);
             require(Names.isTopic(name), SHARED_TOPICS, "names of topics, each perhaps followed by " + UNENCRYPTED);
             require(isStated || SecurityMode.OFF == securityMode, "any host that receives the shared stream can read " +
                 "and forge the messages of '" + name + "', whatever the policy says: write " + name + UNENCRYPTED +
@@ -502,6 +502,12 @@ public final class BrokerContext extends Settings<BrokerContext>
     public Map<String, Integer> initialTopics()
     {
         return initialTopics;
+    }
+
+    /** The topic of one entry of {@link #SHARED_TOPICS}. */
+    public static String sharedTopicName(final String entry)
+    {
+        return entry.endsWith(UNENCRYPTED) ? entry.substring(0, entry.length() - UNENCRYPTED.length()) : entry;
     }
 
     /** The names in {@link #SHARED_TOPICS}. */

@@ -22,6 +22,7 @@ import java.util.List;
 
 import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** All brokers are on loopback, where multicast has a TTL of 0. */
@@ -36,17 +37,33 @@ class SharedStreamDoctorSystemTest
         final String stream = kind + ":" + unusedPort();
         assertEquals(Finding.Result.OK, check(stream).result());
 
-        try (PerigeeServer server = Servers.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve("broker"))
-            .set(PerigeeServerContext.PORT, 0)
-            .set(BrokerContext.SHARED_TOPICS, "prices")
-            .set(SHARED_STREAM, stream)))
+        try (PerigeeServer server = Servers.launch(broker(directory, stream, "prices")))
         {
             final String out =
                 Commands.runAt(server.nameServer(), "doctor", "--data", directory.resolve("new").toString()).out();
 
             assertTrue(out.contains("datagrams of " + stream + " arrive"), out);
         }
+    }
+
+    @Test
+    void shouldWarnOfASharedTopicThatDoesNotExist(@TempDir final Path directory) throws IOException
+    {
+        final String out = doctor(directory, "prices, trdes:unencrypted,fx");
+
+        assertTrue(out.contains("topic 'trdes' does not exist.  Did you mean 'trades'?"), out);
+        assertTrue(out.contains("fix: correct perigee.broker.shared.topics"), out);
+        assertTrue(out.contains("topic 'fx' does not exist"), out);
+        assertFalse(out.contains("topic 'prices'"), out);
+    }
+
+    @Test
+    void shouldNotCheckTheNameAtWhichALongListIsCut(@TempDir final Path directory) throws IOException
+    {
+        final String out = doctor(directory, "prices,".repeat(30) + "trades");
+
+        assertFalse(out.contains("topic '"), out);
+        assertTrue(out.contains("only the first 21 names"), out);
     }
 
     @Test
@@ -72,6 +89,24 @@ class SharedStreamDoctorSystemTest
             assertEquals(Finding.Result.WARNING, check("mdc:" + taken.getLocalPort()).result());
             assertEquals(Finding.Result.WARNING, check("239.192.0.1:" + taken.getLocalPort()).result());
         }
+    }
+
+    private static String doctor(final Path directory, final String sharedTopics) throws IOException
+    {
+        try (PerigeeServer server = Servers.launch(
+            broker(directory, "mdc:" + unusedPort(), sharedTopics).topic("prices", 1).topic("trades", 1)))
+        {
+            return Commands.runAt(server.nameServer(), "doctor", "--data", directory.resolve("new").toString()).out();
+        }
+    }
+
+    private static PerigeeServerContext broker(final Path directory, final String stream, final String sharedTopics)
+    {
+        return new PerigeeServerContext()
+            .set(JournalContext.DIRECTORY, directory.resolve("broker"))
+            .set(PerigeeServerContext.PORT, 0)
+            .set(BrokerContext.SHARED_TOPICS, sharedTopics)
+            .set(SHARED_STREAM, stream);
     }
 
     private static Finding check(final String stream)

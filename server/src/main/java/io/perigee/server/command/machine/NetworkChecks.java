@@ -10,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.Failures;
+import io.perigee.settings.SettingValue;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
@@ -297,14 +298,18 @@ public final class NetworkChecks
 
     private List<Finding> sharedStream(final String name, final BrokerInfo replica)
     {
+        final List<Finding> findings = new ArrayList<>();
         try (Admin admin = client.admin(replica).timeout(timeoutOf(replica)))
         {
-            return SharedStreamChecks.receiver(name, replica.address(), admin.listSettings());
+            final List<SettingValue> settings = admin.listSettings();
+            findings.addAll(SharedStreamChecks.receiver(name, replica.address(), settings));
+            findings.addAll(SharedStreamChecks.topics(name, settings, admin));
         }
         catch (final PerigeeException ignore)
         {
-            return List.of(); // The replica may be away, and a user may lack the right to monitor.
+            // The replica may be away, and a user may lack the right to monitor.
         }
+        return findings;
     }
 
     private static String name(final BrokerInfo broker)

@@ -1,7 +1,13 @@
 package io.perigee.server.command.machine;
 
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
+import io.perigee.client.TopicInfo;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.SimilarNames;
+import io.perigee.server.terminal.Terminal;
 import io.perigee.settings.SettingValue;
+import io.perigee.settings.ShellWord;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
@@ -12,12 +18,14 @@ import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.NetworkInterface;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import static io.perigee.broker.config.BrokerContext.SHARED_TOPICS;
 import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM;
 import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM_TTL;
 import static io.perigee.transport.aeron.SharedStreamChannel.SOCKET_BUFFER_LENGTH;
@@ -28,6 +36,8 @@ import static io.perigee.transport.aeron.SharedStreamChannel.SOCKET_BUFFER_LENGT
 public final class SharedStreamChecks
 {
     private static final String CHECK = "shared stream";
+    /** Ends a value that the broker has shortened for its list of settings. */
+    private static final String CUT_MARK = "...";
     /** A full datagram with the headers of IP and UDP. */
     private static final int MIN_MTU = 1436;
     /** From this length on, a socket holds as much as the log buffer behind it. */
@@ -70,6 +80,39 @@ public final class SharedStreamChecks
             Finding.warning(CHECK, name + ": " + failure,
                 "correct that; until then each subscriber of this host takes a stream of its own");
         return Stream.of(arrival, buffer("rmem_max", true)).filter(Objects::nonNull).toList();
+    }
+
+    /** A broker accepts a shared topic that does not exist yet, so a mistyped name is only a warning. */
+    static List<Finding> topics(final String name, final List<SettingValue> settings, final Admin admin)
+    {
+        final String list = settings.stream().filter((setting) -> SHARED_TOPICS.name().equals(setting.name()))
+            .map(SettingValue::value).findAny().orElse("");
+        if (list.isEmpty())
+        {
+            return List.of();
+        }
+
+        final List<Finding> findings = new ArrayList<>();
+        final List<String> entries = new ArrayList<>(List.of(list.split(" *, *")));
+        if (list.endsWith(CUT_MARK))
+        {
+            entries.removeLast();
+            findings.add(Finding.ok(CHECK,
+                name + ": only the first " + entries.size() + " names of " + SHARED_TOPICS + " can be checked"));
+        }
+
+        final List<String> existing = admin.listTopics().stream().map(TopicInfo::name).toList();
+        entries.stream().map(BrokerContext::sharedTopicName).distinct().filter((topic) -> !existing.contains(topic))
+            .forEach((topic) -> findings.add(missing(name, topic, SimilarNames.closest(topic, existing))));
+        return findings;
+    }
+
+    private static Finding missing(final String name, final String topic, final String similar)
+    {
+        return Finding.warning(CHECK,
+            name + ": topic '" + topic + "' does not exist" +
+            (null == similar ? "" : ".  Did you mean '" + similar + "'?"),
+            "correct " + SHARED_TOPICS + ", or run:  " + Terminal.COMMAND + " topics create " + ShellWord.of(topic));
     }
 
     /** Null if the buffer is long enough. */
