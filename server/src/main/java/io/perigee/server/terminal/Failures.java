@@ -11,6 +11,8 @@ import io.perigee.transport.TransportException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 
+import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM;
+
 /**
  * Translates any exception into one sentence for the user.
  */
@@ -42,9 +44,12 @@ public final class Failures
             return of(ErrorCode.CONFIGURATION_INVALID, failure);
         }
 
-        if (failure instanceof TransportException)
+        if (failure instanceof TransportException ex)
         {
-            return of(((TransportException)failure).code(), failure);
+            final boolean isStreamPort =
+                ErrorCode.ADDRESS_IN_USE == ex.code() && ex.getMessage().contains(SHARED_STREAM + "=");
+            return !isStreamPort ? of(ex.code(), ex) : new CommandException(ex.code(), sentence(ex.getMessage()),
+                "Stop what uses it, or choose another port in " + SHARED_STREAM + ".", ex);
         }
 
         if (failure instanceof JournalException)

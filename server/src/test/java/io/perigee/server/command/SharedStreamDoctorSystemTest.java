@@ -7,6 +7,7 @@ import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
 import io.perigee.server.command.machine.Finding;
 import io.perigee.server.command.machine.SharedStreamChecks;
+import io.perigee.server.terminal.Failures;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +24,7 @@ import java.util.List;
 import static io.perigee.transport.aeron.AeronServerContext.SHARED_STREAM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** All brokers are on loopback, where multicast has a TTL of 0. */
@@ -88,6 +90,20 @@ class SharedStreamDoctorSystemTest
         {
             assertEquals(Finding.Result.WARNING, check("mdc:" + taken.getLocalPort()).result());
             assertEquals(Finding.Result.WARNING, check("239.192.0.1:" + taken.getLocalPort()).result());
+        }
+    }
+
+    @Test
+    void shouldNameTheSettingWhenABrokerFindsThePortTaken(@TempDir final Path directory) throws IOException
+    {
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
+        {
+            final PerigeeServerContext context = broker(directory, "mdc:" + taken.getLocalPort(), "prices");
+
+            final RuntimeException failure = assertThrows(RuntimeException.class, () -> Servers.launch(context));
+
+            assertEquals("Stop what uses it, or choose another port in perigee.broker.shared.stream.",
+                Failures.translate(failure).hint());
         }
     }
 
