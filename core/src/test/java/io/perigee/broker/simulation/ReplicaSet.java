@@ -2,6 +2,7 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.history.DeliveredRecords;
+import io.perigee.protocol.BlockPartDecoder;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.ReplicaRole;
@@ -104,10 +105,15 @@ public final class ReplicaSet extends SimulatedSet
                 replica.record(TraceKind.BATCH_RECORD_DELIVERED);
             }
             if (senderId == replica.actor().id() && !replica.isMaster() &&
-                RecordsDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+                hasMessages(FrameGuard.check(buffer, offset, length)))
             {
                 replica.record(replica.isFollowing() ? TraceKind.READ_BESIDE_MASTER : TraceKind.READ_WITHOUT_MASTER);
             }
         }
+    }
+
+    private static boolean hasMessages(final int templateId)
+    {
+        return RecordsDecoder.TEMPLATE_ID == templateId || BlockPartDecoder.TEMPLATE_ID == templateId;
     }
 }

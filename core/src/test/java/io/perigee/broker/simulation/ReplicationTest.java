@@ -9,6 +9,7 @@ import io.perigee.client.internal.lowlatency.subscribe.PolledSubscriber;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.BlockPartDecoder;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ConnectReplyEncoder;
@@ -17,9 +18,11 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RecordPartDecoder;
+import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.TraceKind;
+import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +154,8 @@ class ReplicationTest extends ReplicationFixture
         send(3_000);
         final ReplicaReader reader = set.addReader(true);
         set.await(reader::isAtEnd, "the reader stops");
+        // A pull at the end of its queue leaves the slave with its long poll.
+        set.pass(SECOND_NS / 2);
         final long frames = set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER);
         send(100);
         set.await(reader::isAtEnd, "the reader stops");
@@ -158,6 +163,26 @@ class ReplicationTest extends ReplicationFixture
         assertTrue(frames > 200, frames + " frames");
         assertEquals(frames, set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER));
         assertEquals(3_100, reader.readCount());
+    }
+
+    @Test
+    void shouldStreamABacklogFromTheSlaveAndItsEndFromTheMaster()
+    {
+        final SimulatedReplica slave = addSlave();
+        send(6_000);
+        final Int2IntCounterMap slaveBytes = new Int2IntCounterMap(0);
+        rewriteFrames(slave, (frame) ->
+            slaveBytes.getAndAdd(FrameGuard.check(frame, 0, frame.capacity()), frame.capacity()));
+        final ReplicaReader reader = set.addReader(true);
+        set.await(reader::isAtEnd, "the reader stops");
+        set.pass(SECOND_NS / 2);
+        final int streamedBytes = slaveBytes.get(BlockPartDecoder.TEMPLATE_ID);
+        send(100);
+        set.await(reader::isAtEnd, "the reader stops");
+
+        assertTrue(streamedBytes > 10 * slaveBytes.get(RecordsDecoder.TEMPLATE_ID), slaveBytes::toString);
+        assertEquals(streamedBytes, slaveBytes.get(BlockPartDecoder.TEMPLATE_ID));
+        assertEquals(6_100, reader.readCount());
     }
 
     @Test

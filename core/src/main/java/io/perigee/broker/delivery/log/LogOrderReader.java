@@ -94,7 +94,6 @@ public final class LogOrderReader
     {
         final LogStream stream = log.stream;
         final long endPosition = dispatch.get();
-        log.pull.prefetch.forgetIfOld(nowNs);
 
         if (stream.hasRest())
         {
@@ -110,7 +109,7 @@ public final class LogOrderReader
             passRemoved(log);
             return false;
         }
-        if (LogSource.Start.DONE != log.start && !start(log, endPosition))
+        if (LogSource.Start.DONE != log.start && !start(log, endPosition, nowNs))
         {
             return false;
         }
@@ -123,7 +122,7 @@ public final class LogOrderReader
             return sendMark(log, endPosition, nowNs);
         }
 
-        final boolean isSent = stream.recordPosition() < endPosition && sendNext(log, endPosition);
+        final boolean isSent = stream.recordPosition() < endPosition && sendNext(log, endPosition, nowNs);
         if (stream.recordPosition() >= endPosition && !stream.hasRest())
         {
             log.pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
@@ -131,7 +130,7 @@ public final class LogOrderReader
         return isSent;
     }
 
-    private boolean sendNext(final LogSource log, final long endPosition)
+    private boolean sendNext(final LogSource log, final long endPosition, final long nowNs)
     {
         final PullSession pull = log.pull;
         final LogStream stream = log.stream;
@@ -140,12 +139,11 @@ public final class LogOrderReader
             pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
             return false;
         }
-        if (!isInMemory(log))
+        if (!prefetcher.hasRecord(log.pull, log.stream.recordPosition(), nowNs))
         {
             return false;
         }
 
-        prefetcher.stayAhead(pull, stream.recordPosition());
         log.blockPosition = stream.position();
         publisher.budget().onBytes(
             writer.write(stream, pull.prefetch.end(), endPosition, pull.creditLimit - pull.sentBytes));
@@ -163,7 +161,7 @@ public final class LogOrderReader
         if (writer.isStuck())
         {
             // This finds the reason. There may be none left, and then the next turn continues.
-            load(log, endPosition);
+            load(log, endPosition, nowNs);
         }
         return false;
     }
@@ -279,7 +277,7 @@ public final class LogOrderReader
      * Move the stream past the bookmark. The same position and term mean the same log before them. A bookmark one byte
      * before a record has the term of that record, so that the record before it may be damaged.
      */
-    private boolean start(final LogSource log, final long endPosition)
+    private boolean start(final LogSource log, final long endPosition, final long nowNs)
     {
         final LogStream stream = log.stream;
         if (stream.recordPosition() >= endPosition && LogSource.Start.CHECK_NEXT == log.start)
@@ -293,7 +291,7 @@ public final class LogOrderReader
             prefetcher.awaitOne(log.pull, soughtPosition);
             return false;
         }
-        if (!load(log, endPosition))
+        if (!load(log, endPosition, nowNs))
         {
             return false;
         }
@@ -380,22 +378,10 @@ public final class LogOrderReader
         return true;
     }
 
-    /** If the next record of the stream is not in memory, the pull waits for the prefetcher. */
-    private boolean isInMemory(final LogSource log)
-    {
-        final long position = log.stream.recordPosition();
-        final boolean isInMemory = position < log.pull.prefetch.end() || position >= writer.hotPosition();
-        if (!isInMemory)
-        {
-            prefetcher.await(log.pull, position);
-        }
-        return isInMemory;
-    }
-
     /** Read and verify the next record of the stream. If that fails, the pull waits or ends. */
-    private boolean load(final LogSource log, final long endPosition)
+    private boolean load(final LogSource log, final long endPosition, final long nowNs)
     {
-        if (!isInMemory(log))
+        if (!prefetcher.hasRecord(log.pull, log.stream.recordPosition(), nowNs))
         {
             return false;
         }

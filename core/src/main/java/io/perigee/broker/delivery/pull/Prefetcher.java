@@ -16,12 +16,14 @@ public final class Prefetcher implements Duty
     final PrefetchQueue singles;
     final PrefetchQueue stretches;
 
+    private final HotTail hotTail;
     private final Stretch stretch;
     private final AtomicCounter prefetchedBytes;
 
     /** @param signal wakes this agent. */
     public Prefetcher(final BrokerContext ctx, final CommitLog log, final HotTail hotTail, final Runnable signal)
     {
+        this.hotTail = hotTail;
         singles = new PrefetchQueue(signal);
         stretches = new PrefetchQueue(signal);
         stretch = new Stretch(log.newReader(), hotTail, log.identity().segmentLength());
@@ -47,6 +49,19 @@ public final class Prefetcher implements Duty
         {
             stretches.add(pull, pull.prefetch.end());
         }
+    }
+
+    /** Whether the next record of a log stream is in memory. If not, its pull waits for it. */
+    public boolean hasRecord(final PullSession pull, final long position, final long nowNs)
+    {
+        pull.prefetch.forgetIfOld(nowNs);
+        if (position >= pull.prefetch.end() && position < hotTail.startPosition())
+        {
+            await(pull, position);
+            return false;
+        }
+        stayAhead(pull, position);
+        return true;
     }
 
     @Override

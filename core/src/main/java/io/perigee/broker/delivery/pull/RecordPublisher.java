@@ -336,9 +336,9 @@ public final class RecordPublisher
     }
 
     /** Whether a session should read the messages at a position from another replica. */
-    public boolean suggestsSlave(final DeliverySession session, final long position)
+    public boolean suggestsOther(final DeliverySession session, final long position)
     {
-        return !positions.term().isFollowing() && shipper.suggestedBrokerId(position, session.id) > 0;
+        return positions.term().isFollowing() != shipper.suggestedBrokerId(position, session.id) > 0;
     }
 
     private int suggestion(final long nextOffset, final long maxOffset)

@@ -72,6 +72,8 @@ final class Pass implements PullSource
     private final Passes passes;
     private State state = State.OFF;
     private long wastedLength;
+    /** Whether the stream has started at the right replica. It ends when another is, as only pulls can move there. */
+    private boolean isAtItsReplica;
 
     Pass(final DeliverySession session, final Passes passes, final PassRequestDecoder request, final long nowNs)
     {
@@ -116,6 +118,7 @@ final class Pass implements PullSource
         stream.start(position);
         pull.prefetch.forget();
         wastedLength = 0;
+        isAtItsReplica = !isOfProcess() && !passes.publisher.suggestsOther(session, position);
     }
 
     /** Make the client return all pulls. */
@@ -140,6 +143,11 @@ final class Pass implements PullSource
     @Override
     public boolean send(final long nowNs)
     {
+        if (isAtItsReplica && State.STREAMING == state && !stream.hasRest() &&
+            passes.publisher.suggestsOther(session, stream.position()))
+        {
+            end();
+        }
         if (!hasWork(passes.endPosition()))
         {
             pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
@@ -212,7 +220,7 @@ final class Pass implements PullSource
         {
             passes.publisher.budget().onBytes(writer.writeLive(stream, passes.endPosition(), credit));
         }
-        else if (isInMemory(nowNs))
+        else if (passes.prefetcher.hasRecord(pull, stream.recordPosition(), nowNs))
         {
             final int passedLength = writer.write(stream, pull.prefetch.end(), passes.endPosition(), credit);
             final long wantedLength = stream.restLength();
@@ -224,19 +232,5 @@ final class Pass implements PullSource
                 end();
             }
         }
-    }
-
-    /** If not, the stream waits for the prefetcher. */
-    private boolean isInMemory(final long nowNs)
-    {
-        final long position = stream.recordPosition();
-        pull.prefetch.forgetIfOld(nowNs);
-        if (position >= pull.prefetch.end() && position < passes.writer.hotPosition())
-        {
-            passes.prefetcher.await(pull, position);
-            return false;
-        }
-        passes.prefetcher.stayAhead(pull, position);
-        return true;
     }
 }

@@ -421,7 +421,7 @@ public final class Passes
         final double wanted =
             (double)(cursor.entries().maxOffset() - cursor.nextOffset) * entry.length() * pass.session.pulls.size();
         return cursor.wantsAll && backlog >= Stretch.fullLength(segmentLength) && wanted >= backlog / 2.0 &&
-            !publisher.suggestsSlave(pass.session, position);
+            (pass.session.term.isFollowing() || !publisher.suggestsOther(pass.session, position));
     }
 
     /** Whether a position lies in the newer half of the tail window. */

@@ -5,9 +5,8 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
-import org.agrona.collections.ArrayListUtil;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 
-import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,46 +16,47 @@ import java.util.concurrent.TimeUnit;
 public final class DirectPulls
 {
     static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long READS_ON = -1;
 
     private final SubscriberProxy requests;
+    private final SubscriberTopics topics;
     private final int creditBytes;
-    /** Pulls that have ended leave it at the next report. */
-    private final ArrayList<QueueSubscription> queues = new ArrayList<>(0);
+    private final boolean isAtSlave;
+    private int count;
+    /** The queue at which the search for one in the pass starts. */
+    private int readingIndex;
     private boolean isReturnDue;
     private boolean isOverdue;
     private long nextReportNs;
 
-    DirectPulls(final SubscriberProxy requests, final int creditBytes)
+    DirectPulls(
+        final SubscriberProxy requests, final SubscriberTopics topics, final int creditBytes, final boolean isAtSlave)
     {
         this.requests = requests;
+        this.topics = topics;
         this.creditBytes = creditBytes;
-    }
-
-    /** Make room before the first pull is handed over. */
-    void reserve(final int queueCount)
-    {
-        queues.ensureCapacity(queueCount);
-    }
-
-    /** Of one queue. */
-    int creditBytes()
-    {
-        return creditBytes;
+        this.isAtSlave = isAtSlave;
     }
 
     /** Includes the pulls that have ended since the last report. */
     int size()
     {
-        return queues.size();
+        return count;
     }
 
-    /** Whether any queue is read in the pass. */
+    /** Whether a queue is read in this pass. The master and a slave each have one. */
+    boolean reads(final QueueSubscription queue)
+    {
+        return queue.pull().direct().isReading() && isAtSlave == queue.pull().isAtSlave();
+    }
+
+    /** Whether any queue is. */
     boolean isReading()
     {
-        for (int i = 0; i < queues.size(); i++)
+        final QueueSubscription[] queues = topics.queues();
+        for (int i = 0; i < queues.length && count > 0; i++, readingIndex++)
         {
-            if (queues.get(i).pull().direct().isReading())
+            readingIndex %= queues.length;
+            if (reads(queues[readingIndex]))
             {
                 return true;
             }
@@ -73,15 +73,10 @@ public final class DirectPulls
     void add(final QueueSubscription queue, final long nowNs)
     {
         final DirectPull direct = queue.pull().direct();
-        nextReportNs = queues.isEmpty() ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
+        nextReportNs = 0 == count++ ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
         direct.transition(DirectPull.State.READING);
         direct.reportedOffset = QueuePosition.UNKNOWN;
         direct.reportedEnd = QueuePosition.UNKNOWN;
-        if (!direct.isListed)
-        {
-            direct.isListed = true;
-            queues.add(queue);
-        }
         giveBackIfChanged(queue);
     }
 
@@ -94,7 +89,7 @@ public final class DirectPulls
     /** Let the broker send the next messages of a queue. */
     void giveBack(final QueueSubscription queue)
     {
-        if (queue.pull().direct().isReading())
+        if (reads(queue))
         {
             queue.pull().direct().transition(DirectPull.State.RETURNING);
             isReturnDue = true;
@@ -104,9 +99,9 @@ public final class DirectPulls
     /** Only the broker applies the changes of watch lists. */
     void giveBackChanged()
     {
-        for (int i = 0; i < queues.size(); i++)
+        for (final QueueSubscription queue : topics.queues())
         {
-            giveBackIfChanged(queues.get(i));
+            giveBackIfChanged(queue);
         }
     }
 
@@ -120,9 +115,9 @@ public final class DirectPulls
 
     void giveBackAll()
     {
-        for (int i = 0; i < queues.size(); i++)
+        for (final QueueSubscription queue : topics.queues())
         {
-            giveBack(queues.get(i));
+            giveBack(queue);
         }
     }
 
@@ -135,7 +130,7 @@ public final class DirectPulls
     void poll(final long nowNs, final long silenceNs, final boolean isHeldUp)
     {
         final boolean isPeriodic = nowNs - nextReportNs >= 0;
-        if (queues.isEmpty() || !isPeriodic && !isReturnDue)
+        if (0 == count || !isPeriodic && !isReturnDue)
         {
             return;
         }
@@ -143,45 +138,38 @@ public final class DirectPulls
         isReturnDue = false;
         isOverdue = false;
 
-        for (int i = queues.size() - 1; i >= 0; i--)
+        count = 0;
+        for (final QueueSubscription queue : topics.queues())
         {
-            final QueueSubscription queue = queues.get(i);
-            final DirectPull direct = queue.pull().direct();
-            if (isPeriodic && direct.isReading())
+            if (isPeriodic && reads(queue))
             {
                 checkProgress(queue, nowNs, silenceNs, isHeldUp);
             }
-            if (DirectPull.State.RETURNING == direct.state())
+            if (has(queue) && !reads(queue))
             {
                 sendReturn(queue);
             }
-            if (!direct.isInPass())
-            {
-                direct.isListed = false;
-                ArrayListUtil.fastUnorderedRemove(queues, i);
-            }
-        }
-    }
-
-    /** Report the messages that were handed out since the last report, if there are any and there is room. */
-    void report(final QueueSubscription queue)
-    {
-        if (0 != queue.pull().direct().messageCount && queue.pull().direct().isInPass())
-        {
-            send(queue, READS_ON);
+            count += has(queue) ? 1 : 0;
         }
     }
 
     /** The session ends. */
     void close()
     {
-        for (final QueueSubscription queue : queues)
+        for (final QueueSubscription queue : topics.queues())
         {
-            report(queue);
-            queue.pull().direct().transition(DirectPull.State.OFF);
-            queue.pull().direct().isListed = false;
+            if (has(queue))
+            {
+                requests.reportRead(queue);
+                queue.pull().direct().transition(DirectPull.State.OFF);
+            }
         }
-        queues.clear();
+        count = 0;
+    }
+
+    private boolean has(final QueueSubscription queue)
+    {
+        return queue.pull().direct().isInPass() && isAtSlave == queue.pull().isAtSlave();
     }
 
     private void checkProgress(
@@ -200,14 +188,14 @@ public final class DirectPulls
         }
         else if (isBehind || isHeldUp || 0 != direct.messageCount || queue.pull().keptBytes() > 0)
         {
-            send(queue, READS_ON);
+            requests.directReport(queue, SubscriberProxy.READS_ON);
         }
     }
 
     private void sendReturn(final QueueSubscription queue)
     {
         final Pull pull = queue.pull();
-        if (send(queue, Math.max(0, creditBytes - pull.keptBytes())))
+        if (requests.directReport(queue, Math.max(0, creditBytes - pull.keptBytes())))
         {
             pull.start(pull.id(), creditBytes, false);
         }
@@ -215,15 +203,5 @@ public final class DirectPulls
         {
             isReturnDue = true;
         }
-    }
-
-    private boolean send(final QueueSubscription queue, final long creditLimitBytes)
-    {
-        final boolean isSent = requests.directReport(queue, creditLimitBytes) > 0;
-        if (isSent)
-        {
-            queue.pull().direct().messageCount = 0;
-        }
-        return isSent;
     }
 }

@@ -27,7 +27,6 @@ import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.ArrayListUtil;
 
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +51,7 @@ import static io.perigee.protocol.PassFrames.Source.WINDOW;
  * hands them over again, so it never has to trust a position of a client.
  * <p>
  * The window and the shared stream wait for no reader. So a subscriber that <i>polls rarely</i> does not join them.
+ * A session with a slave is for a backlog, and has only its own stream.
  */
 public final class DirectReader
 {
@@ -72,14 +72,14 @@ public final class DirectReader
     {
         // Loading a class allocates tens of kilobytes, which must not happen in the poll that starts a pass.
         Objects.requireNonNull(List.of(BatchLayout.class, BlockLayout.class, Block.class, RecordType.class,
-            ArrayListUtil.class, Result.DONE, CommonReader.Next.END));
+             Result.DONE, CommonReader.Next.END));
     }
 
+    final DirectPulls pulls;
     private final QueueStream delivery;
     private final BrokerSession session;
     private final SubscriberProxy requests;
     private final SubscriberTopics topics;
-    private final DirectPulls pulls;
     private final DirectWindow window;
     private final CommonReader common;
     private final PassRecords records;
@@ -120,11 +120,11 @@ public final class DirectReader
         this.session = delivery.session();
         this.requests = new SubscriberProxy(session);
         this.topics = topics;
-        this.pulls = delivery.pulls().direct();
-        this.window = new DirectWindow(context, subscription);
-        this.common = new CommonReader(context, session, topics, pulls.creditBytes());
-        this.records = new PassRecords(delivery, topics);
-        this.windowPass = new WindowPass(delivery, records, context.nanoClock());
+        this.pulls = new DirectPulls(requests, topics, delivery.pulls().creditBytes(), delivery.isAtSlave);
+        this.window = new DirectWindow(context, delivery.isAtSlave ? new Subscription() : subscription);
+        this.common = new CommonReader(context, session, topics, delivery.pulls().creditBytes());
+        this.records = new PassRecords(delivery, topics, pulls);
+        this.windowPass = new WindowPass(delivery, records, pulls, context.nanoClock());
         this.blocks = new BlockPass(records);
     }
 
@@ -140,7 +140,7 @@ public final class DirectReader
         }
         for (final QueueSubscription queue : topics.queues())
         {
-            final boolean isSent = 0 != queue.pull().id() && (WINDOW != source || !queue.pull().direct().isReading());
+            final boolean isSent = 0 != queue.pull().id() && (WINDOW != source || !pulls.reads(queue));
             if (isSent && queue.position().nextOffset() < queue.maxOffset())
             {
                 return DirectReadState.BEHIND;
@@ -266,12 +266,12 @@ public final class DirectReader
 
     private boolean mayJoin(final Source next)
     {
-        return rareNs <= 0 || PROCESS_STREAM == next || window.isAskedFor();
+        return !delivery.isAtSlave && (rareNs <= 0 || PROCESS_STREAM == next || window.isAskedFor());
     }
 
     private void chooseSource()
     {
-        if (0 == pulls.size() || !pulls.isReading())
+        if (!pulls.isReading())
         {
             return;
         }
@@ -478,7 +478,7 @@ public final class DirectReader
     /** Name the source, and give credit if half of it is used up. */
     private void sendRequest()
     {
-        final long creditBytes = (long)pulls.creditBytes() * Math.max(1, pulls.size());
+        final long creditBytes = (long)delivery.pulls().creditBytes() * Math.max(1, pulls.size());
         final boolean isDue = source != namedSource || window.wish() != namedWish ||
             creditLimitBytes - receivedBytes <= creditBytes / 2;
         if (isDue && requests.passRequest(source, window.wish(), receivedBytes + creditBytes, NO_TOPICS) > 0)

@@ -51,12 +51,12 @@ final class PassRecords
     private long samplePosition = NO_SAMPLE;
     private long sampleSentNs;
 
-    PassRecords(final QueueStream delivery, final SubscriberTopics topics)
+    PassRecords(final QueueStream delivery, final SubscriberTopics topics, final DirectPulls pulls)
     {
         this.delivery = delivery;
         this.invoker = delivery.invoker();
         this.topics = topics;
-        this.pulls = delivery.pulls().direct();
+        this.pulls = pulls;
     }
 
     /** A pull has joined, perhaps of a topic that has a new id. */
@@ -213,7 +213,6 @@ final class PassRecords
             topic = topics.topic(messageTopicId);
         }
         final QueueSubscription queue = null == topic ? null : topic.queue(queueId);
-        return null != queue && queue.pull().direct().isReading() && queueOffset >= queue.position().nextOffset() ?
-            queue : null;
+        return null != queue && pulls.reads(queue) && queueOffset >= queue.position().nextOffset() ? queue : null;
     }
 }

@@ -57,6 +57,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     }
 
     final BrokerSession session;
+    final boolean isAtSlave;
     final Definitions definitions;
     final HandlerInvoker invoker;
     final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -64,7 +65,6 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     /** Polls that have found no more messages. */
     long drainCount;
 
-    private final boolean isAtSlave;
     private final RecordsDecoder recordsDecoder = new RecordsDecoder();
     private final RecordPartDecoder partDecoder = new RecordPartDecoder();
     private final PullEndDecoder endDecoder = new PullEndDecoder();

@@ -34,7 +34,6 @@ public final class Pulls
     private final GroupMembership membership;
     private final QueueRefusals refusals;
     private final QueueGaps gaps;
-    private final DirectPulls direct;
     private final NanoClock clock;
     private final int creditBytes;
     private final int longPollMs;
@@ -71,7 +70,6 @@ public final class Pulls
         this.refusals = refusals;
         this.gaps = gaps;
         this.requests = new SubscriberProxy(session);
-        this.direct = new DirectPulls(requests, creditBytes);
         this.clock = clock;
         this.creditBytes = creditBytes;
         this.longPollMs = longPollMs;
@@ -81,7 +79,6 @@ public final class Pulls
     public void start(final QueueSubscription[] newQueues)
     {
         queues = newQueues;
-        direct.reserve(newQueues.length);
         interrupted.clear();
         areAllPulled = false;
         isRequestDue = true;
@@ -98,9 +95,10 @@ public final class Pulls
         lossHandler = handler;
     }
 
-    DirectPulls direct()
+    /** Of one queue. */
+    int creditBytes()
     {
-        return direct;
+        return creditBytes;
     }
 
     /** Whether all queues were pulled or refused in this session. */
@@ -132,7 +130,7 @@ public final class Pulls
     /** End the pull of a queue, if it has one. */
     public void stop(final QueueSubscription queue)
     {
-        direct.report(queue);
+        requests(queue).reportRead(queue);
         final long pullId = queue.pull().id();
         final BrokerSession pulled = queue.pull().isAtSlave() ? slaveSession : session;
         if (0 != pullId && pulled.isOpen() && requests(queue).pullStop(pullId) < 0)
@@ -153,7 +151,7 @@ public final class Pulls
     /** Drop the remaining frames of a queue with a watch list, and pull it again from its position. */
     void interrupt(final QueueSubscription queue)
     {
-        direct.report(queue);
+        requests(queue).reportRead(queue);
         interrupted.addLong(queue.pull().id());
         queue.keys().onInterrupted(queue.pull().id());
         onPullEnd(queue, ErrorCode.PULL_STOPPED);

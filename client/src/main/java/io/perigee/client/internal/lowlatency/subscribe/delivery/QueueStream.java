@@ -48,7 +48,6 @@ public final class QueueStream extends PullStream<QueueSubscription>
     private final WatchMarkDecoder watchMarkDecoder = new WatchMarkDecoder();
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
-    /** Null in the session with the slave. */
     private final DirectReader direct;
     /** Of the queue whose pull has ended last, before the broker has named its new end. */
     private long unreadCount;
@@ -94,7 +93,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         this.pulls = master.pulls;
         this.gaps = master.gaps;
         this.slave = null;
-        this.direct = null;
+        this.direct = new DirectReader(context, this, subscription, topics);
     }
 
     @Override
@@ -102,20 +101,14 @@ public final class QueueStream extends PullStream<QueueSubscription>
     {
         pulls.start(new QueueSubscription[0]);
         super.connect(broker, nowNs);
-        if (null != direct)
-        {
-            direct.begin(broker, context.transport().mayShareClock(broker.address()), nowNs);
-        }
+        direct.begin(broker, context.transport().mayShareClock(broker.address()), nowNs);
         slave.begin(broker, nowNs);
     }
 
     @Override
     public void close()
     {
-        if (null != direct)
-        {
-            direct.close();
-        }
+        direct.close();
         session.close();
         slave.close();
         definitions.endLists();
@@ -130,18 +123,11 @@ public final class QueueStream extends PullStream<QueueSubscription>
     {
         invoker.beginPoll(messageHandler, messageLimit);
         final int frameLimit = frameLimit(messageLimit);
-        if (null == direct)
-        {
-            session.poll(nowNs, frameLimit);
-        }
-        else
-        {
-            direct.poll(nowNs, frameLimit);
-        }
+        direct.poll(nowNs, frameLimit);
         definitions.report();
         if (definitions.poll(nowNs))
         {
-            pulls.direct().giveBackChanged();
+            direct.pulls.giveBackChanged();
         }
         if (definitions.areAnswered())
         {
@@ -209,7 +195,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
-        if (null == direct || !DirectReader.takes(templateId))
+        if (!DirectReader.takes(templateId))
         {
             return refuseFrame(templateId);
         }
@@ -265,10 +251,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         }
         subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
         // So that the caller of the poll can see the state at the end of the snapshot.
-        if (null != direct)
-        {
-            direct.onLastFrame();
-        }
+        direct.onLastFrame();
         return FrameAction.BREAK;
     }
 

@@ -54,7 +54,7 @@ final class SlaveDelivery
     int poll(final long nowNs, final MessageHandler handler, final int limit)
     {
         final int brokerId = pulls.takeSuggestion();
-        suggestedNs = brokerId > 0 ? nowNs : suggestedNs;
+        suggestedNs = brokerId > 0 || isOpen && delivery.direct().pulls.isReading() ? nowNs : suggestedNs;
         if (null == connection)
         {
             if (brokerId > 0 && broker.isMaster() && nowNs - pauseEndNs >= 0)
@@ -87,6 +87,7 @@ final class SlaveDelivery
     {
         if (null != connection)
         {
+            delivery.direct().close();
             connection.close();
             connection = null;
             isOpen = false;

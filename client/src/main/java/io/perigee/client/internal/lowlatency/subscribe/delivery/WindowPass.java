@@ -22,11 +22,11 @@ final class WindowPass
     private final NanoClock clock;
     private int emptyStretches;
 
-    WindowPass(final QueueStream delivery, final PassRecords records, final NanoClock clock)
+    WindowPass(final QueueStream delivery, final PassRecords records, final DirectPulls pulls, final NanoClock clock)
     {
         this.delivery = delivery;
         this.records = records;
-        this.pulls = delivery.pulls().direct();
+        this.pulls = pulls;
         this.clock = clock;
     }
 

@@ -32,8 +32,6 @@ public final class DirectPull
     public long progressNs;
     /** Whether the broker's shared stream has the topic. */
     public boolean isShared;
-    /** Whether the queue is in the list of {@code DirectPulls}. */
-    public boolean isListed;
 
     public State state()
     {

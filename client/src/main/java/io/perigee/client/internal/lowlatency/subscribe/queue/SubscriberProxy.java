@@ -28,6 +28,8 @@ public final class SubscriberProxy extends RequestProxy
     public static final int OFFER = 2;
     public static final int LEAVE = 3;
     public static final int SET_TIMEOUT = 4;
+    /** In place of the credit of a report: the pull stays in the pass. */
+    public static final long READS_ON = -1;
 
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
     private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
@@ -193,14 +195,22 @@ public final class SubscriberProxy extends RequestProxy
     }
 
     /** While the subscriber reads on, the offset is only for the lag, so it leaves out the messages that are kept. */
-    public long directReport(final QueueSubscription queue, final long creditLimitBytes)
+    public boolean directReport(final QueueSubscription queue, final long creditLimitBytes)
     {
-        directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(queue.pull().id())
-            .nextQueueOffset(queue.position().nextOffset() - (creditLimitBytes < 0 ? queue.pull().keptMessages() : 0))
-            .messageCount(queue.pull().direct().messageCount)
-            .creditLimitBytes(creditLimitBytes);
-        return write(directReportEncoder.encodedLength());
+        final Pull pull = queue.pull();
+        final long nextOffset = queue.position().nextOffset() - (creditLimitBytes < 0 ? pull.keptMessages() : 0);
+        final boolean isSent = report(pull.id(), nextOffset, pull.direct().messageCount, creditLimitBytes);
+        pull.direct().messageCount = isSent ? 0 : pull.direct().messageCount;
+        return isSent;
+    }
+
+    /** Report the messages that a pass has handed out since the last report, if there are any and there is room. */
+    public void reportRead(final QueueSubscription queue)
+    {
+        if (0 != queue.pull().direct().messageCount && queue.pull().direct().isInPass())
+        {
+            directReport(queue, READS_ON);
+        }
     }
 
     /**
@@ -209,8 +219,7 @@ public final class SubscriberProxy extends RequestProxy
      */
     public void reportProgress(final long pullId, final long handledOffset)
     {
-        write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(pullId).nextQueueOffset(handledOffset).messageCount(0).creditLimitBytes(-1).encodedLength());
+        report(pullId, handledOffset, 0, READS_ON);
     }
 
     /** Store with the offset of the group that a queue waits after a loss. */
@@ -234,6 +243,12 @@ public final class SubscriberProxy extends RequestProxy
     public void reportSkipped(final PullCursor queue, final String group, final long count)
     {
         reportGap(queue, group, ErrorCode.OK, count);
+    }
+
+    private boolean report(final long pullId, final long offset, final long count, final long creditLimitBytes)
+    {
+        return write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId)
+            .nextQueueOffset(offset).messageCount(count).creditLimitBytes(creditLimitBytes).encodedLength()) > 0;
     }
 
     private void reportGap(final PullCursor queue, final String group, final ErrorCode reason, final long skippedCount)
