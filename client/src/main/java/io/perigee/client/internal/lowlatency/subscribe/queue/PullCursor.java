@@ -12,7 +12,7 @@ public class PullCursor
     final int queueId;
     final Pull pull = new Pull();
     final QueuePosition position = new QueuePosition();
-    final QueueKeys keys;
+    final QueueWatch keys;
     long minOffset = QueuePosition.UNKNOWN;
     long maxOffset = QueuePosition.UNKNOWN;
 
@@ -21,10 +21,10 @@ public class PullCursor
     /** A cursor without a watch list. */
     public PullCursor(final TopicSelection selection, final int queueId)
     {
-        this(selection, queueId, QueueKeys.ALL);
+        this(selection, queueId, new QueueWatch(null, false));
     }
 
-    PullCursor(final TopicSelection selection, final int queueId, final QueueKeys keys)
+    PullCursor(final TopicSelection selection, final int queueId, final QueueWatch keys)
     {
         this.selection = selection;
         this.queueId = queueId;
@@ -51,7 +51,7 @@ public class PullCursor
         return pull;
     }
 
-    public QueueKeys keys()
+    public QueueWatch keys()
     {
         return keys;
     }

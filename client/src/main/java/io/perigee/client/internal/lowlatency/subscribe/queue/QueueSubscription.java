@@ -15,7 +15,7 @@ import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePositio
  * <li>The queue is <i>located</i>: it continues at its own position, at the offset of the group, or at its start.</li>
  * <li>It is pulled, and pulled again whenever a pull ends. After a refusal it pauses first.</li>
  * </ol>
- * A pull brings all messages of its {@link QueueKeys} in order, unless this is a {@link LastValueQueue}.
+ * A pull brings all messages of its keys in order, unless this is a {@link LastValueQueue}.
  */
 public sealed class QueueSubscription extends PullCursor permits LastValueQueue
 {
@@ -61,7 +61,7 @@ public sealed class QueueSubscription extends PullCursor permits LastValueQueue
 
     QueueSubscription(final TopicSubscription topic, final int queueId)
     {
-        super(topic, queueId, topic.newQueueKeys());
+        super(topic, queueId, new QueueWatch(topic.keys(), topic.readsLastValues()));
         this.topic = topic;
     }
 

@@ -132,7 +132,6 @@ public final class SubscriberProxy extends RequestProxy
             .groupId(groupId)
             .filterId(queue.selection().filterId())
             .tagListId(queue.selection().tagListId())
-            .keyListId(0).valuesOffset(0).startedNumber(0).appliedNumber(0).completeNumber(0).takesValues(0)
             .isInSnapshot(0).conflates(0).snapshotOffset(0).resumeOffset(0)
             .tagHashesCount(tagHashes.length);
         for (final long hash : tagHashes)

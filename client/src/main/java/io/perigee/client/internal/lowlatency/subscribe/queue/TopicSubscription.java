@@ -107,11 +107,6 @@ public final class TopicSubscription extends TopicSelection
         return 0 == totalBytes ? usualBytes : Math.max(1, totalBytes / Math.max(1, queues.length));
     }
 
-    QueueKeys newQueueKeys()
-    {
-        return hasWatchList() ? new QueueWatch(keys, filter.readsLastValues()) : QueueKeys.ALL;
-    }
-
     /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
     public boolean hasTimedStart(final boolean hasGroup)
     {
