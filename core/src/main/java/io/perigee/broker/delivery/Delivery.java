@@ -129,7 +129,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.values = new LastValueReader(lastValues, records);
         final VerifiedRecordReader verified =
             new VerifiedRecordReader(hotTail, log.newReader(), records.budget().cache(), damaged);
-        this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(hotTail, records),
+        this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(log, hotTail, records),
             new CatchUpReader(verified, records, prefetcher), passes, router, dispatcher.wakeQueue());
         this.watches = new WatchAdapter(lists, queuePulls, new WatchReader(lastValues, records, router), this);
         this.publisher = new SessionPublisher(ctx, log.logId());

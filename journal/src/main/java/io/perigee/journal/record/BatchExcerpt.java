@@ -48,9 +48,6 @@ public final class BatchExcerpt
     private int count;
     private int entriesLength;
     private int expandedLength;
-    private Scope measuredScope;
-    /** The highest limit of the length with which the last measurement is known to have the same result. */
-    private int sameUpToLength;
 
     public BatchExcerpt()
     {
@@ -131,16 +128,6 @@ public final class BatchExcerpt
         count = entries;
         entriesLength = entry - distance;
         expandedLength = expanded;
-        measuredScope = scope;
-        sameUpToLength =
-            entry > end - SHORT_HEADER_LENGTH ? Integer.MAX_VALUE : limitIfDecisive(maxCount, maxLength, credit);
-    }
-
-    /** Whether the last {@link #measure} would have the same result with these arguments. May be false if it would. */
-    public boolean isResultFor(final Scope scope, final long maxCount, final int maxLength, final long credit)
-    {
-        return scope == measuredScope && count <= maxCount && expandedLength <= credit && length() <= maxLength &&
-            maxLength <= sameUpToLength;
     }
 
     /**
@@ -217,12 +204,6 @@ public final class BatchExcerpt
             run++;
         }
         return run;
-    }
-
-    /** The limit of the length, unless the count or the credit has ended the last measurement; then 0. */
-    private int limitIfDecisive(final long maxCount, final int maxLength, final long credit)
-    {
-        return count < maxCount && expandedLength < credit ? maxLength : 0;
     }
 
     private boolean tryAddModel(final byte[] base, final long header, final int model, final int room)

@@ -168,38 +168,6 @@ class EntryReaderTest
     }
 
     @Test
-    void shouldOfferAMeasurementOnlyForLimitsWithTheSameResult()
-    {
-        final BatchExcerpt fresh = new BatchExcerpt();
-        int sharedCount = 0;
-        for (int seed = 0; seed < 4 * SEEDS; seed++)
-        {
-            final SplittableRandom random = new SplittableRandom(seed);
-            final TestBatch batch = batch(random);
-            final UnsafeBuffer record = batch.record();
-            final int distance = batch.distance(random.nextInt(batch.messages().size()));
-            for (int i = 0; i < 50; i++)
-            {
-                final Scope scope = Scope.values()[0 == i % 10 ? random.nextInt(3) : seed % 3];
-                final int maxCount = random.nextInt(1, 40);
-                final int maxLength = random.nextInt(3000);
-                final int credit = random.nextInt(1, 6000);
-                fresh.measure(record, 0, distance, scope, maxCount, maxLength, credit);
-                if (0 == i || !excerpt.isResultFor(scope, maxCount, maxLength, credit))
-                {
-                    excerpt.measure(record, 0, distance, scope, maxCount, maxLength, credit);
-                    continue;
-                }
-
-                assertEquals(List.of(fresh.count(), fresh.length(), fresh.expandedLength()),
-                    List.of(excerpt.count(), excerpt.length(), excerpt.expandedLength()), "seed " + seed);
-                sharedCount++;
-            }
-        }
-        assertTrue(sharedCount > SEEDS, sharedCount + " were shared");
-    }
-
-    @Test
     void shouldStayWithinArbitraryBytes()
     {
         final SplittableRandom random = new SplittableRandom(1);

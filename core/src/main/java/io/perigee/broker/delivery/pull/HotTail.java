@@ -3,8 +3,6 @@ package io.perigee.broker.delivery.pull;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueueEntry;
-import io.perigee.journal.record.BatchExcerpt;
-import io.perigee.journal.record.KeyView;
 
 import static io.perigee.broker.config.BrokerContext.HOT_TAIL_LENGTH;
 
@@ -39,30 +37,6 @@ public final class HotTail
     public long startPosition()
     {
         return Math.max(log.windowPosition(), log.appendPosition() - lengthBytes);
-    }
-
-    /** {@linkplain BatchExcerpt#measure Measure} the excerpt from a message on; false if it has left the window. */
-    public boolean measure(
-        final BatchExcerpt excerpt,
-        final ConsumeQueueEntry entry,
-        final BatchExcerpt.Scope scope,
-        final long maxCount,
-        final int maxLength,
-        final long credit)
-    {
-        return log.measureInWindow(
-            excerpt, entry.recordPosition(), entry.distance(), scope, maxCount, maxLength, credit);
-    }
-
-    /** Find the key of a message. All that is read of it is valid if the message {@link #isInWindow} afterwards. */
-    public void findKey(final KeyView key, final ConsumeQueueEntry entry)
-    {
-        log.findKeyInWindow(key, entry.position(), entry.distance());
-    }
-
-    public boolean isInWindow(final ConsumeQueueEntry entry)
-    {
-        return log.isInWindow(entry.recordPosition());
     }
 
     /** Log position where a stretch of prefetched records ends. */

@@ -8,6 +8,7 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.BatchCache;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
@@ -171,18 +172,22 @@ public final class RecordPublisher
     }
 
     /**
-     * Add an excerpt that starts with the next message, and was measured for the {@link #room()}.
+     * Add the message of an entry, with its neighbours if possible. Returns their number; 0 if the frame has no room.
      *
-     * @return false if the frame has too many slices.
+     * @param excerpt starts with that message, and was measured for the {@link #room()}; may be null.
      */
-    public boolean add(final long position, final int distance, final int copy, final BatchExcerpt excerpt)
+    public int add(final ConsumeQueueEntry entry, final int copy, final BatchExcerpt excerpt)
     {
-        if (!addSlice(position, distance, copy, excerpt.length(), true))
+        if (null == excerpt || excerpt.count() <= 1)
         {
-            return false;
+            return add(entry.position(), entry.distance(), copy, entry.length()) ? 1 : 0;
+        }
+        if (!addSlice(entry.position(), entry.distance(), copy, excerpt.length(), true))
+        {
+            return 0;
         }
         count(excerpt.count(), excerpt.length(), excerpt.expandedLength());
-        return true;
+        return excerpt.count();
     }
 
     /**

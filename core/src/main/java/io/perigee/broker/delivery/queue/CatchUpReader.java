@@ -145,17 +145,14 @@ public final class CatchUpReader
         }
 
         final int copy = 0 == entry.distance() ? NOT_COPIED : records.offset();
-        if (cursor.mayStartExcerpt(entry, offset))
+        final boolean isMeasured = cursor.mayStartExcerpt(entry, offset);
+        if (isMeasured)
         {
             final long maxCount = Math.min(endOffset, source.excerptLimit(offset)) - offset;
             excerpt.measure(records.buffer(), copy, entry.distance(), cursor.scope,
                 maxCount, publisher.room(), publisher.creditLeft());
-            if (excerpt.count() > 1)
-            {
-                return publisher.add(entry.position(), entry.distance(), copy, excerpt) ? excerpt.count() : 0;
-            }
         }
-        return publisher.add(entry.position(), entry.distance(), copy, entry.length()) ? 1 : 0;
+        return publisher.add(entry, copy, isMeasured ? excerpt : null);
     }
 
     private boolean wantsKey(final QueueCursor cursor)

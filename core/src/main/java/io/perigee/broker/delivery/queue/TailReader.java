@@ -5,6 +5,7 @@ import io.perigee.broker.delivery.pull.Prefetch;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.broker.delivery.pull.PullSource;
 import io.perigee.broker.delivery.pull.RecordPublisher;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.BatchExcerpt;
@@ -18,18 +19,19 @@ import static io.perigee.journal.log.BatchCache.NOT_COPIED;
  */
 public final class TailReader
 {
+    private final CommitLog log;
     private final HotTail hotTail;
     private final RecordPublisher publisher;
-    private final SharedExcerpts excerpts;
+    private final BatchExcerpt excerpt = new BatchExcerpt();
     private final ConsumeQueueEntry entry;
     private final KeyView key = new KeyView();
 
-    public TailReader(final HotTail hotTail, final RecordPublisher publisher)
+    public TailReader(final CommitLog log, final HotTail hotTail, final RecordPublisher publisher)
     {
+        this.log = log;
         this.hotTail = hotTail;
         this.entry = hotTail.newSharedEntry();
         this.publisher = publisher;
-        this.excerpts = new SharedExcerpts(hotTail);
     }
 
     /** As {@link PullSource#send}. */
@@ -109,9 +111,10 @@ public final class TailReader
         boolean isWanted = cursor.selection.covers(offset) || cursor.selection.wantsTag(entry.tagHash());
         if (isWanted && cursor.needsKey(offset))
         {
-            hotTail.findKey(key, entry);
+            // The key is valid if the message is still in the window afterwards.
+            log.findKeyInWindow(key, entry.position(), entry.distance());
             isWanted = cursor.selection.wantsKey(key.buffer(), key.offset(), key.length());
-            if (!hotTail.isInWindow(entry))
+            if (!log.isInWindow(entry.recordPosition()))
             {
                 cursor.isCatchingUp = true;
                 return 0;
@@ -123,14 +126,9 @@ public final class TailReader
 
     private int add(final QueueCursor cursor, final long offset, final long maxCount)
     {
-        final BatchExcerpt excerpt = cursor.mayStartExcerpt(entry, offset) ?
-            excerpts.measure(entry, cursor.scope, maxCount, publisher.room(), publisher.creditLeft()) : null;
-        if (null != excerpt && excerpt.count() > 1)
-        {
-            return publisher.add(entry.position(), entry.distance(), NOT_COPIED, excerpt) ? excerpt.count() : 0;
-        }
-
-        return publisher.add(entry.position(), entry.distance(), NOT_COPIED, entry.length()) ? 1 : 0;
+        final boolean isMeasured = cursor.mayStartExcerpt(entry, offset) && log.measureInWindow(excerpt,
+            entry.recordPosition(), entry.distance(), cursor.scope, maxCount, publisher.room(), publisher.creditLeft());
+        return publisher.add(entry, NOT_COPIED, isMeasured ? excerpt : null);
     }
 
     private static void stop(final QueueCursor cursor, final int result)
