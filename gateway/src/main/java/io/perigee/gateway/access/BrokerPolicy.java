@@ -170,12 +170,16 @@ final class BrokerPolicy
             {
                 loop.notice("cannot read the policy of " + brokerName + ": " + Futures.cause(failure).getMessage());
             }
-            if (null == mode)
+            // A broker that refuses the gateway is not absent.
+            if (null == failure || !FailoverCalls.isTemporary(Futures.code(failure)))
             {
-                // A broker that refuses the gateway is not absent.
-                silentChecks = FailoverCalls.isTemporary(Futures.code(failure)) ? ABSENT_CHECKS : 0;
-                updateAbsence();
+                broker.onAnswer();
             }
+            if (null == mode || !broker.hasAnswered())
+            {
+                silentChecks = FailoverCalls.isTemporary(Futures.code(failure)) ? ABSENT_CHECKS : 0;
+            }
+            updateAbsence();
             firstAttempt.complete(null);
         });
     }
@@ -188,7 +192,8 @@ final class BrokerPolicy
 
     private void updateAbsence()
     {
-        final boolean isAbsent = silentChecks >= ABSENT_CHECKS ||
+        // The NameServers can report a return before the broker has answered.
+        final boolean isAbsent = silentChecks >= ABSENT_CHECKS || broker.isAbsent() && !broker.hasAnswered() ||
             broker.info().isAway() && (null == mode || silentChecks >= AWAY_CHECKS);
         if (isAbsent != broker.isAbsent())
         {

@@ -30,6 +30,7 @@ public final class Broker
     private String routeAddress;
     private int autoQueueCount;
     private boolean isAbsent;
+    private boolean hasAnswered;
 
     Broker(
         final BrokerInfo info,
@@ -106,6 +107,19 @@ public final class Broker
     public void isAbsent(final boolean isAbsent)
     {
         this.isAbsent = isAbsent;
+    }
+
+    /**
+     * Whether this gateway has read the broker's policy, or was refused. Until then no right can be checked.
+     */
+    public boolean hasAnswered()
+    {
+        return hasAnswered;
+    }
+
+    public void onAnswer()
+    {
+        hasAnswered = true;
     }
 
     /**

@@ -174,6 +174,10 @@ final class GatewaySends extends SendQueue<Send> implements LoopDuty
             }
             if (send.isUnchecked)
             {
+                if (!broker.hasAnswered())
+                {
+                    return Publisher.NOT_CONNECTED;
+                }
                 send.request.caller().at(broker).require(Right.WRITE, send.topic);
             }
             if (!keyRoutes.place(send, send.topicSends.target, publisher.isConnected()))

@@ -135,7 +135,7 @@ public final class Producing
     private void addOrMove(final Send send)
     {
         silentBrokers.address(send);
-        send.isUnchecked = send.broker.isAbsent();
+        send.isUnchecked |= send.broker.isAbsent();
         if (!silentBrokers.tryMove(send))
         {
             add(send);

@@ -67,12 +67,12 @@ abstract class Send implements SendQueue.Entry
     }
 
     /**
-     * Require the right to write at its broker. The policy of an absent broker may be unknown, so a send that can wait
-     * is checked afterwards. It has passed the policy of another broker.
+     * Require the right to write at its broker. The policy of an absent or new broker may be unknown, so a send that
+     * can wait is checked afterwards. It has passed the policy of another broker.
      */
     final void checkRight()
     {
-        isUnchecked = mayWait && broker.isAbsent();
+        isUnchecked = mayWait && (broker.isAbsent() || !broker.hasAnswered());
         if (!isUnchecked)
         {
             request.caller().at(broker).require(Right.WRITE, topic);

@@ -164,7 +164,8 @@ public final class HandlerTable
                 return;
             }
             // A one-way send moves to another broker or waits, and the policy of the absent one may be unknown.
-            withPolicy = cluster.brokers().stream().filter((other) -> !other.isAbsent()).findFirst().orElse(withPolicy);
+            withPolicy = cluster.brokers().stream().filter((other) -> !other.isAbsent() && other.hasAnswered())
+                .findFirst().orElse(withPolicy);
         }
 
         request.authenticate(access, withPolicy);

@@ -91,7 +91,15 @@ public final class GatewayFixture implements AutoCloseable
     /**
      * The new gateway has other ports.
      */
-    public synchronized void restartGateway()
+    public void restartGateway()
+    {
+        restartGateway(new ClientContext());
+    }
+
+    /**
+     * The same, with other settings for its sessions with the brokers.
+     */
+    public synchronized void restartGateway(final ClientContext sessions)
     {
         if (null != producer)
         {
@@ -101,7 +109,7 @@ public final class GatewayFixture implements AutoCloseable
         CloseHelper.close(gateway);
 
         final GatewayContext context = new GatewayContext().set(GatewayContext.PORT, 0)
-            .client(new ClientContext().nameServers(nameServer())).errorHandler(this::onError)
+            .client(sessions.nameServers(nameServer())).errorHandler(this::onError)
             .noticeHandler(notices::add);
         gatewaySetup.accept(context);
         gateway = Gateway.launch(context);

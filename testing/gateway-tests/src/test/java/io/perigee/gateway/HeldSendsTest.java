@@ -1,17 +1,21 @@
 package io.perigee.gateway;
 
 import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
 import io.perigee.client.KeyQueues;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.process.Await;
+import io.perigee.process.Deadline;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,6 +45,28 @@ class HeldSendsTest extends AwayBrokerFixture
 
         startSecond();
         assertStoredInOrder(SECOND, 500);
+    }
+
+    @Test
+    void shouldKeepThemWhenTheNameServerReportsTheReturnBeforeTheBrokerAnswers()
+    {
+        final long pauseNs = TimeUnit.SECONDS.toNanos(8);
+        stopSecond();
+        fixture.restartGateway(
+            new ClientContext().set(ClientContext.RECONNECT_MIN, pauseNs).set(ClientContext.RECONNECT_MAX, pauseNs));
+        try (RawClient raw = new RawClient(address(SECOND)))
+        {
+            sendOneWay(raw, 3, 1);
+            Await.until(() -> 3 == waitingOneWaySends());
+
+            startSecond();
+            Await.until(() ->
+            {
+                sendOneWay(raw, 1, 1);
+                return !fixture.notices("broker second answers again").isEmpty();
+            });
+            assertStoredInOrder(SECOND, sentCount);
+        }
     }
 
     @Test
@@ -133,7 +159,12 @@ class HeldSendsTest extends AwayBrokerFixture
     {
         try (Admin admin = fixture.client().admin(broker); RawClient raw = new RawClient(address(broker)))
         {
-            Await.until(() -> count <= admin.queueOffsets(topic, 0).maxOffset());
+            final long surplus = sentCount - count;
+            final boolean hasEnded = Deadline.after(Duration.ofSeconds(90)).await(
+                () -> count <= admin.queueOffsets(topic, 0).maxOffset() || refusedOneWaySends() > surplus);
+            assertTrue(hasEnded && surplus == refusedOneWaySends(), () -> waitingOneWaySends() + " wait, " +
+                refusedOneWaySends() + " are refused: " + String.join("\n", fixture.notices("")));
+
             final List<Integer> flags = new ArrayList<>();
             while (flags.size() < admin.queueOffsets(topic, 0).maxOffset())
             {

@@ -168,6 +168,23 @@ class SilentBrokerTest
     }
 
     @Test
+    void shouldKeepOneWaySendForABrokerThatANewGatewayStillAwaits()
+    {
+        second.suspend(true);
+        fixture.restartGateway();
+        try (RawClient first = new RawClient(fixture.brokerAddress("b0"));
+            Admin admin = fixture.client().admin(SECOND).timeout(Duration.ofSeconds(30)))
+        {
+            first.sendOneWay(send(OWN_TOPIC).with("n", SECOND).with("i", "KEYS\1key"));
+            assertEquals(ResultCode.SUCCESS, first.call(send(sharedTopic)).code());
+            assertEquals(List.of(), fixture.notices("refused one-way request"));
+
+            second.suspend(false);
+            Await.until(() -> 2 == admin.queueOffsets(OWN_TOPIC, 0).maxOffset());
+        }
+    }
+
+    @Test
     void shouldRefuseSendsWhileTheGatewayStops() throws Exception
     {
         // With a key, the one-way send stays at the suspended broker, and the stop waits for it.
