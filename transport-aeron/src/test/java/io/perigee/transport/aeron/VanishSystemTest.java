@@ -8,6 +8,7 @@ import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.TransportResult;
+import io.perigee.transport.aeron.driver.CncHeader;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
@@ -169,8 +170,10 @@ class VanishSystemTest
             assertEquals(ErrorCode.ADDRESS_IN_USE,
                 assertThrows(TransportException.class, () -> AeronServerTransport.launch(rival)).code());
             pair.launch();
+            final long resumeMs = System.currentTimeMillis();
             child.suspend(false);
-            pair.await("alive", () -> DriverDirectories.isLive(directory));
+            // The driver's clock catches up in steps, and an earlier heartbeat can expire between two of them.
+            pair.await("alive", () -> CncHeader.read(directory).heartbeatMs() >= resumeMs);
 
             assertTrue(awaitEnd(pair.client.connect(
                 PeerProcess.addressOfServer(port, directory), Lane.REQUEST)).isConnected());
