@@ -126,7 +126,7 @@ class SilentBrokerTest
         assertEquals(ResultCode.GO_AWAY, raw.nextResponse().code());
         try (Admin admin = fixture.client().admin("b0"))
         {
-            admin.createTopic(OWN_TOPIC, 1);
+            admin.forceCreateTopic(OWN_TOPIC, 1);
         }
 
         assertEquals(ResultCode.GO_AWAY, raw.nextResponse().code());
