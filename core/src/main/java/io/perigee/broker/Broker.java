@@ -65,6 +65,8 @@ import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
+import io.perigee.transport.ServerTransport;
+import io.perigee.transport.mux.MuxAcceptor;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -140,8 +142,8 @@ public final class Broker implements AutoCloseable
             snapshots.deleteAbove(startPosition);
             trimQueues();
             tables.policy.enforce(ctx, commitLog, recovery.startPosition());
-            requestAcceptor = ctx.transport().listen(Lane.REQUEST);
-            deliveryAcceptor = ctx.transport().listen(Lane.DELIVERY);
+            requestAcceptor = listen(Lane.REQUEST);
+            deliveryAcceptor = listen(Lane.DELIVERY);
             start(recovery, checkpointed);
         }
         catch (final RuntimeException ex)
@@ -396,6 +398,13 @@ public final class Broker implements AutoCloseable
             }
             checkpointer.finish();
         }
+    }
+
+    /** A client's link can be a branch of a trunk. */
+    private LinkAcceptor listen(final Lane lane)
+    {
+        final ServerTransport transport = ctx.transport();
+        return new MuxAcceptor(transport.listen(lane), transport.maxLinks(), ctx.nanoClock(), ctx.errorHandler());
     }
 
     /**

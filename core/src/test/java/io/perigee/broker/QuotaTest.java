@@ -13,7 +13,6 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.mux.MuxClientTransport;
-import io.perigee.transport.mux.MuxServerTransport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,8 +64,6 @@ class QuotaTest extends AccessFixture
     void shouldLimitBranchesThatNeverConnect()
     {
         apply(policy(ORDINARY, new Quotas(2, Quotas.UNSET, Quotas.UNSET)));
-        settings = (ctx) ->
-            ctx.transport(new MuxServerTransport(ctx.transport(), ctx.nanoClock(), fixture.errors::add));
         restart(true);
         use(ANN);
         final MuxClientTransport trunks = new MuxClientTransport(fixture.clientTransport(), () -> 0);

@@ -38,7 +38,6 @@ import io.perigee.transport.aeron.AeronServerTransport;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
-import io.perigee.transport.mux.MuxServerTransport;
 import io.perigee.transport.tcp.NameServerLinks;
 import io.perigee.transport.tls.TlsLibrary;
 import io.perigee.transport.udp.SelectorBlocker;
@@ -47,7 +46,6 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -476,7 +474,7 @@ public final class PerigeeServer implements AutoCloseable
                 .setAll(context)
                 .set(JournalContext.IS_SECURED, !security.isOff())
                 .set(JournalContext.NEW_LOG_ID, 0 != logId ? logId : new SecureRandom().nextLong(1, Long.MAX_VALUE)))
-            .transport(new MuxServerTransport(transport, SystemNanoClock.INSTANCE, log))
+            .transport(transport)
             .errorHandler(log)
             .securityMode(security.mode())
             .identity(security::identity)

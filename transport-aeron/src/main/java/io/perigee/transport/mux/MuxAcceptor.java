@@ -20,7 +20,7 @@ import static io.perigee.transport.mux.TrunkLayout.HEADER_LENGTH;
  * The server's end of trunks. The first frame of a link decides whether it is a trunk or a plain link, which passes
  * through. Frames of a branch are delivered in place; only those that the handler leaves go into its backlog.
  */
-final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
+public final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
 {
     /** Silence after which a link without branches ends. Branches end by the timeouts of their sessions. */
     static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -41,7 +41,11 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
     private long nextCheckNs;
     private int nextBacklog;
 
-    MuxAcceptor(
+    /**
+     * @param acceptor     which is closed with this one.
+     * @param errorHandler receives the errors that end a branch or a trunk.
+     */
+    public MuxAcceptor(
         final LinkAcceptor acceptor, final int maxBranches, final NanoClock clock, final ErrorHandler errorHandler)
     {
         this.acceptor = acceptor;

@@ -58,8 +58,8 @@ final class MuxFixture implements AcceptorHandler
         final NanoClock clock = simulation::nowNs;
         final SimulatedActor server = simulation.actor("server", this::serve);
         final ServerTransport serverTransport = network.host("10.0.0.1", server).serverTransport(9000);
-        acceptor = (hasTrunks ? new MuxServerTransport(serverTransport, clock, errors::add) : serverTransport)
-            .listen(Lane.REQUEST);
+        final LinkAcceptor links = serverTransport.listen(Lane.REQUEST);
+        acceptor = hasTrunks ? new MuxAcceptor(links, serverTransport.maxLinks(), clock, errors::add) : links;
         address = serverTransport.address();
         plain = network.host("10.0.0.2", simulation.actor("client", this::call)).clientTransport();
         transport = new MuxClientTransport(plain, clock);

@@ -5,7 +5,6 @@ import io.perigee.broker.everything.check.Checker;
 import io.perigee.protocol.access.Identity;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
-import io.perigee.transport.mux.MuxServerTransport;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -95,8 +94,6 @@ public final class World
     public void shareLinks()
     {
         sharesLinks = true;
-        cluster.addSettings(
-            (ctx) -> ctx.transport(new MuxServerTransport(ctx.transport(), ctx.nanoClock(), this::fail)));
     }
 
     /**
