@@ -15,9 +15,9 @@ import static io.perigee.client.internal.lowlatency.subscribe.queue.QueuePositio
  * <li>The queue is <i>located</i>: it continues at its own position, at the offset of the group, or at its start.</li>
  * <li>It is pulled, and pulled again whenever a pull ends. After a refusal it pauses first.</li>
  * </ol>
- * A pull brings all messages of its keys in order, unless this is a {@link LastValueQueue}.
+ * A pull brings all messages of its keys in order, unless this is a {@link LastValueSubscription}.
  */
-public sealed class QueueSubscription extends PullCursor permits LastValueQueue
+public sealed class QueueSubscription extends PullCursor permits LastValueSubscription
 {
     /**
      * Steps of a session.

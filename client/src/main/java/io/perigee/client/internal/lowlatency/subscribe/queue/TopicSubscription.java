@@ -314,7 +314,7 @@ public final class TopicSubscription extends TopicSelection
         {
             final int queueId = filter.hasAllQueues() ? i : queueIds[i];
             knownQueues[i] = !filter.readsLastValues() ? new QueueSubscription(this, queueId) :
-                new LastValueQueue(this, queueId, filter.conflationCreditBytes() > 0);
+                new LastValueSubscription(this, queueId, filter.conflationCreditBytes() > 0);
             knownQueues[i].loss(QueueLoss.of(Gap.DELETION, i < unreadCounts.length ? unreadCounts[i] : 0));
         }
         queues = Arrays.copyOf(knownQueues, count);

@@ -15,7 +15,7 @@ import org.agrona.concurrent.NanoClock;
  * The broker leaves out replaced values, so all that was received depends on the messages up to the end of the queue at
  * that time, and the next pull has that end confirmed.
  */
-final class LastValueQueue extends QueueSubscription
+final class LastValueSubscription extends QueueSubscription
 {
     private static final long NONE = -1;
 
@@ -28,7 +28,7 @@ final class LastValueQueue extends QueueSubscription
     private long endOffset;
     private boolean isSnapshotComplete;
 
-    LastValueQueue(final TopicSubscription topic, final int queueId, final boolean conflates)
+    LastValueSubscription(final TopicSubscription topic, final int queueId, final boolean conflates)
     {
         super(topic, queueId);
         this.conflates = conflates;
