@@ -6,7 +6,6 @@ import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.PassRecords.Result;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.stream.Block;
 import io.perigee.client.internal.lowlatency.subscribe.stream.CommonReader;
@@ -78,7 +77,6 @@ public final class DirectReader
     final DirectPulls pulls;
     private final QueueStream delivery;
     private final BrokerSession session;
-    private final SubscriberProxy requests;
     private final SubscriberTopics topics;
     private final DirectWindow window;
     private final CommonReader common;
@@ -118,9 +116,8 @@ public final class DirectReader
     {
         this.delivery = delivery;
         this.session = delivery.session();
-        this.requests = new SubscriberProxy(session);
         this.topics = topics;
-        this.pulls = new DirectPulls(requests, topics, delivery.pulls().creditBytes(), delivery.isAtSlave);
+        this.pulls = new DirectPulls(delivery.requests, topics, delivery.pulls().creditBytes(), delivery.isAtSlave);
         this.window = new DirectWindow(context, delivery.isAtSlave ? new Subscription() : subscription);
         this.common = new CommonReader(context, session, topics, delivery.pulls().creditBytes());
         this.records = new PassRecords(delivery, topics, pulls);
@@ -481,7 +478,7 @@ public final class DirectReader
         final long creditBytes = (long)delivery.pulls().creditBytes() * Math.max(1, pulls.size());
         final boolean isDue = source != namedSource || window.wish() != namedWish ||
             creditLimitBytes - receivedBytes <= creditBytes / 2;
-        if (isDue && requests.passRequest(source, window.wish(), receivedBytes + creditBytes, NO_TOPICS) > 0)
+        if (isDue && delivery.requests.passRequest(source, window.wish(), receivedBytes + creditBytes, NO_TOPICS) > 0)
         {
             namedSource = source;
             namedWish = window.wish();

@@ -6,7 +6,6 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
-import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
@@ -49,11 +48,9 @@ public final class LogStream extends PullStream<PullCursor>
     /** A poll reads so many frames more than for queues, so that it can complete a block in Ethernet's datagrams. */
     private static final int FRAMES_PER_BLOCK = 64;
 
-    private final ClientContext context;
     private final SubscriberTopics topics;
     private final LogProgress progress;
     private final BiConsumer<ErrorCode, String> refusals;
-    private final SubscriberProxy requests;
     /** The cursor has no filter, because each topic has its own queues and tags. */
     private final PullCursor log;
     /** By topic: the selected queues in rising order, or none for all. Null if no topic selects queues or tags. */
@@ -85,11 +82,9 @@ public final class LogStream extends PullStream<PullCursor>
         final BiConsumer<ErrorCode, String> refusals)
     {
         super(context, subscription, topics.topics(), List.of(), null, false);
-        this.context = context;
         this.topics = topics;
         this.progress = progress;
         this.refusals = refusals;
-        this.requests = new SubscriberProxy(session);
         this.log = new PullCursor(new TopicSelection(new TopicFilter(""), new TagFilter(List.of()), 0), 0);
         this.creditBytes = subscription.creditBytes() > 0 ?
             subscription.creditBytes() : context.get(ClientContext.CREDIT);
@@ -126,7 +121,7 @@ public final class LogStream extends PullStream<PullCursor>
         invoker.endPoll();
         if (log.pull().isCreditDue())
         {
-            Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+            requests.giveCredit(log,  creditBytes, context.nanoClock());
         }
         return invoker.delivered();
     }
@@ -285,7 +280,7 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     boolean admitPart(final PullCursor queue, final int recordLength)
     {
-        if (recordLength <= QueueStream.maxRecordLength(context))
+        if (recordLength <= maxRecordLength())
         {
             return true;
         }
@@ -346,7 +341,7 @@ public final class LogStream extends PullStream<PullCursor>
     {
         pauseNs = MIN_RETRY_NS;
         lagBytes = Math.max(0, newLagBytes);
-        Pulls.giveCredit(log, requests, creditBytes, context.nanoClock());
+        requests.giveCredit(log,  creditBytes, context.nanoClock());
     }
 
     private FrameAction onSingle(final DirectBuffer buffer, final int offset, final int length)

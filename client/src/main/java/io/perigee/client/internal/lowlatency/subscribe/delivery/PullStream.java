@@ -7,8 +7,10 @@ import io.perigee.client.internal.lowlatency.session.Sessions;
 import io.perigee.client.internal.lowlatency.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
 import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
+import io.perigee.client.internal.shared.Namespace;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -56,7 +58,9 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         new EntryReader();
     }
 
+    final ClientContext context;
     final BrokerSession session;
+    final SubscriberProxy requests;
     final boolean isAtSlave;
     final Definitions definitions;
     final HandlerInvoker invoker;
@@ -91,8 +95,10 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
         final OffsetCommits commits,
         final boolean isAtSlave)
     {
+        this.context = context;
         this.isAtSlave = isAtSlave;
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
+        this.requests = new SubscriberProxy(session, Namespace.NONE);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.definitions = new Definitions(session, selections, listed, subscription.listener(), isAtSlave);
     }
@@ -126,6 +132,7 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     {
         resumeOffset = 0;
         resumeEntry = 0;
+        requests.trySendStops();
         definitions.begin(nowNs);
         session.connect(broker.address(), broker.name(), nowNs);
     }
@@ -155,6 +162,12 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     public boolean isReady()
     {
         return session.isOpen() && definitions.areAnswered();
+    }
+
+    /** The broker may have had a higher limit than today, so keys and properties count with all that a record holds. */
+    final int maxRecordLength()
+    {
+        return RecordLayout.maxRecordLength(context.get(ClientContext.MAX_MESSAGE_LENGTH) + 2 * RecordLayout.U16_MAX);
     }
 
     /** Shared by frames and direct read. It is created for the first batch record. */

@@ -3,7 +3,6 @@ package io.perigee.client.internal.lowlatency.subscribe.delivery;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.lowlatency.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.lowlatency.subscribe.queue.Pull;
-import io.perigee.client.internal.lowlatency.subscribe.queue.PullCursor;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueGaps;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
@@ -11,7 +10,6 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.WaitingQueue;
 import io.perigee.transport.session.BrokerSession;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
@@ -37,13 +35,10 @@ public final class Pulls
     private final NanoClock clock;
     private final int creditBytes;
     private final int longPollMs;
-    /** Ids of the interrupted pulls that the broker has yet to stop. */
-    private final LongArrayList interrupted = new LongArrayList();
     private QueueSubscription[] queues = {};
     private Consumer<QueueSubscription> lossHandler = (queue) -> {};
     private long pullCount;
     /** Null unless a session with a slave is open. */
-    private BrokerSession slaveSession;
     private SubscriberProxy slaveRequests;
     private int suggestedBrokerId;
     private long nowNs;
@@ -57,7 +52,7 @@ public final class Pulls
      * @param longPollMs longest wait of a pull for a message.
      */
     Pulls(
-        final BrokerSession session,
+        final SubscriberProxy requests,
         final GroupMembership membership,
         final QueueRefusals refusals,
         final QueueGaps gaps,
@@ -65,11 +60,11 @@ public final class Pulls
         final int creditBytes,
         final int longPollMs)
     {
-        this.session = session;
+        this.session = requests.session();
         this.membership = membership;
         this.refusals = refusals;
         this.gaps = gaps;
-        this.requests = new SubscriberProxy(session);
+        this.requests = requests;
         this.clock = clock;
         this.creditBytes = creditBytes;
         this.longPollMs = longPollMs;
@@ -79,7 +74,6 @@ public final class Pulls
     public void start(final QueueSubscription[] newQueues)
     {
         queues = newQueues;
-        interrupted.clear();
         areAllPulled = false;
         isRequestDue = true;
     }
@@ -130,13 +124,10 @@ public final class Pulls
     /** End the pull of a queue, if it has one. */
     public void stop(final QueueSubscription queue)
     {
-        requests(queue).reportRead(queue);
-        final long pullId = queue.pull().id();
-        final BrokerSession pulled = queue.pull().isAtSlave() ? slaveSession : session;
-        if (0 != pullId && pulled.isOpen() && requests(queue).pullStop(pullId) < 0)
+        if (0 != queue.pull().id())
         {
-            // Otherwise the broker would go on sending messages of this pull.
-            pulled.end(ErrorCode.PULL_STOPPED, "there was no room to stop a pull");
+            requests(queue).reportRead(queue);
+            requests(queue).stop(queue.pull().id());
         }
     }
 
@@ -151,8 +142,7 @@ public final class Pulls
     /** Drop the remaining frames of a queue with a watch list, and pull it again from its position. */
     void interrupt(final QueueSubscription queue)
     {
-        requests(queue).reportRead(queue);
-        interrupted.addLong(queue.pull().id());
+        stop(queue);
         queue.keys().onInterrupted(queue.pull().id());
         onPullEnd(queue, ErrorCode.PULL_STOPPED);
     }
@@ -192,7 +182,7 @@ public final class Pulls
         final boolean isToSlave = brokerId > 0;
         suggestedBrokerId = isToSlave ? brokerId : suggestedBrokerId;
         if (isToSlave != queue.pull().isAtSlave() &&
-            (!isToSlave || null != slaveSession && nowNs - slavePauseEndNs >= 0))
+            (!isToSlave || null != slaveRequests && nowNs - slavePauseEndNs >= 0))
         {
             stop(queue);
             onPullEnd(queue, ErrorCode.PULL_STOPPED);
@@ -211,16 +201,15 @@ public final class Pulls
         return brokerId;
     }
 
-    void onSlaveOpen(final BrokerSession opened)
+    void onSlaveOpen(final SubscriberProxy opened)
     {
-        slaveSession = opened;
-        slaveRequests = new SubscriberProxy(opened);
+        slaveRequests = opened;
         slavePauseEndNs = nowNs;
     }
 
     void onSlaveClosed()
     {
-        slaveSession = null;
+        slaveRequests = null;
         for (final QueueSubscription queue : queues)
         {
             if (queue.pull().isAtSlave())
@@ -233,24 +222,7 @@ public final class Pulls
     /** Give credit, if half of it is used up. */
     public void giveCredit(final QueueSubscription queue)
     {
-        isRequestDue |= !giveCredit(queue, requests(queue), creditBytes, clock);
-    }
-
-    /** The same in any session. Returns false if there was no room for it. */
-    static boolean giveCredit(
-        final PullCursor queue, final SubscriberProxy proxy, final int usualBytes, final NanoClock clock)
-    {
-        final Pull pull = queue.pull();
-        if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(usualBytes)))
-        {
-            final long limitBytes = pull.nextCreditLimitBytes(queue.renewCredit(usualBytes, clock));
-            if (proxy.credit(pull.id(), limitBytes) <= 0)
-            {
-                return false;
-            }
-            pull.onCreditSent(limitBytes);
-        }
-        return true;
+        isRequestDue |= !requests(queue).giveCredit(queue, creditBytes, clock);
     }
 
     /** Report the queues whose messages wait in the link, in the application or for a retry, if there is room. */
@@ -286,7 +258,7 @@ public final class Pulls
             isRetryDue = false;
             isRequestDue = true;
         }
-        if (!isRequestDue || !session.isOpen() || !tryStopInterrupted())
+        if (!requests.trySendStops() || !isRequestDue || !session.isOpen())
         {
             return;
         }
@@ -328,15 +300,6 @@ public final class Pulls
         }
         refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
         return false;
-    }
-
-    private boolean tryStopInterrupted()
-    {
-        while (!interrupted.isEmpty() && requests.pullStop(interrupted.getLong(interrupted.size() - 1)) > 0)
-        {
-            interrupted.removeAt(interrupted.size() - 1);
-        }
-        return interrupted.isEmpty();
     }
 
     private static boolean isDue(final QueueSubscription queue)

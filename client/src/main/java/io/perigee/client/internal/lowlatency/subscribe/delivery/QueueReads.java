@@ -5,14 +5,11 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.GapPolicy;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongArrayQueue;
-import org.agrona.concurrent.NanoClock;
 
 import java.util.List;
 import java.util.Set;
@@ -27,11 +24,7 @@ public final class QueueReads extends PullStream<QueueRead>
     private static final int LONG_POLL_MS = 15_000;
 
     private final TopicFilter filter;
-    private final NanoClock clock;
-    private final boolean skipsGaps;
-    private final SubscriberProxy requests;
     private final Long2ObjectHashMap<QueueRead> reads = new Long2ObjectHashMap<>();
-    private final LongArrayQueue unsentStops = new LongArrayQueue();
     /** The read that the current frame belongs to. */
     private QueueRead current;
     private final MessageHandler handler = (message) -> current.listener.onMessage(message);
@@ -42,9 +35,6 @@ public final class QueueReads extends PullStream<QueueRead>
         super(context, new Subscription().returnsCredit(true),
             new TopicSelection[]{new TopicSelection(filter, new TagFilter(Set.of()), 0)}, List.of(), null, false);
         this.filter = filter;
-        this.clock = context.nanoClock();
-        this.skipsGaps = GapPolicy.SKIP == context.get(ClientContext.GAPS);
-        this.requests = new SubscriberProxy(session);
         session.bulk(!hasSql());
     }
 
@@ -75,7 +65,6 @@ public final class QueueReads extends PullStream<QueueRead>
     @Override
     public void connect(final BrokerInfo broker, final long nowNs)
     {
-        unsentStops.clear();
         session.close();
         super.connect(broker, nowNs);
     }
@@ -87,10 +76,7 @@ public final class QueueReads extends PullStream<QueueRead>
         final int workCount = session.poll(nowNs, FRAME_LIMIT);
         definitions.poll(nowNs);
         invoker.rethrowFailure();
-        while (!unsentStops.isEmpty() && requests.pullStop(unsentStops.peekLong()) > 0)
-        {
-            unsentStops.pollLong();
-        }
+        requests.trySendStops();
         return workCount;
     }
 
@@ -116,7 +102,7 @@ public final class QueueReads extends PullStream<QueueRead>
     /** Give credit, if half of it is used up and the link has room. */
     public void giveCredit(final QueueRead read, final int creditBytes)
     {
-        Pulls.giveCredit(read, requests, creditBytes, clock);
+        requests.giveCredit(read, creditBytes, context.nanoClock());
     }
 
     /** End the pull of a read, if it has one. */
@@ -124,7 +110,7 @@ public final class QueueReads extends PullStream<QueueRead>
     {
         if (null != reads.remove(read.pull().id()))
         {
-            unsentStops.addLong(read.pull().id());
+            requests.stop(read.pull().id());
         }
         read.pull().end();
     }
@@ -132,7 +118,7 @@ public final class QueueReads extends PullStream<QueueRead>
     /** Whether the client's settings let all readers continue after missing messages. */
     public boolean skipsGaps()
     {
-        return skipsGaps;
+        return GapPolicy.SKIP == context.get(ClientContext.GAPS);
     }
 
     /** Report to the broker why a group waits at the offset of a read, if the link has room. */

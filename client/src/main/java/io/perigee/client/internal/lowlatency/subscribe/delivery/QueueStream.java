@@ -13,7 +13,6 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.shared.Gap;
 import io.perigee.client.internal.shared.HeldKeys;
-import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SnapshotMarkDecoder;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
 
 import static io.perigee.client.ClientContext.CREDIT;
 import static io.perigee.client.ClientContext.LONG_POLL;
-import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
 
 /**
  * The delivery lane of a subscriber: adds commits, snapshots, the pass and the slave to its {@link PullStream}.
@@ -36,10 +34,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
 {
     private static final int MAX_FRAME_LIMIT = 1024;
     private static final int MIN_FRAME_LIMIT = 16;
-    /** The most keys and properties that a record can hold: the broker may have had a higher limit than today. */
-    private static final int MAX_ATTRIBUTES_LENGTH = 2 * RecordLayout.U16_MAX;
 
-    private final ClientContext context;
     private final Subscription subscription;
     private final SubscriberTopics topics;
     private final OffsetCommits commits;
@@ -62,13 +57,12 @@ public final class QueueStream extends PullStream<QueueSubscription>
         final QueueGaps gaps)
     {
         super(context, subscription, topics.topics(), List.of(topics.topics()), commits, false);
-        this.context = context;
         this.subscription = subscription;
         this.topics = topics;
         this.commits = commits;
         this.gaps = gaps;
         this.pulls = new Pulls(
-            session,
+            requests,
             membership,
             refusals,
             gaps,
@@ -86,7 +80,6 @@ public final class QueueStream extends PullStream<QueueSubscription>
     private QueueStream(final QueueStream master)
     {
         super(master.context, master.subscription, master.topics.topics(), List.of(), master.commits, true);
-        this.context = master.context;
         this.subscription = master.subscription;
         this.topics = master.topics;
         this.commits = master.commits;
@@ -124,6 +117,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         invoker.beginPoll(messageHandler, messageLimit);
         final int frameLimit = frameLimit(messageLimit);
         direct.poll(nowNs, frameLimit);
+        requests.trySendStops();
         definitions.report();
         if (definitions.poll(nowNs))
         {
@@ -274,16 +268,6 @@ public final class QueueStream extends PullStream<QueueSubscription>
     static int frameLimit(final int messageLimit)
     {
         return Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
-    }
-
-    int maxRecordLength()
-    {
-        return maxRecordLength(context);
-    }
-
-    static int maxRecordLength(final ClientContext context)
-    {
-        return RecordLayout.maxRecordLength(context.get(MAX_MESSAGE_LENGTH) + MAX_ATTRIBUTES_LENGTH);
     }
 
     @Override

@@ -110,7 +110,7 @@ final class SlaveDelivery
         isOpen = delivery.isReady();
         if (isOpen)
         {
-            pulls.onSlaveOpen(delivery.session());
+            pulls.onSlaveOpen(delivery.requests);
         }
         return isOpen ? masterHandshake.logId() == delivery.session().handshake().logId() :
             ErrorCode.OK == connection.fault();

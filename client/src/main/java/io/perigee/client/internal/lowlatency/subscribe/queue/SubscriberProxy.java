@@ -17,6 +17,8 @@ import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLogEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.collections.LongArrayQueue;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Writes the requests of a subscriber to one of its two sessions.
@@ -39,12 +41,7 @@ public final class SubscriberProxy extends RequestProxy
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final PassRequestEncoder passRequestEncoder = new PassRequestEncoder();
     private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
-
-    /** For the delivery lane, whose frames have no names. */
-    public SubscriberProxy(final BrokerSession session)
-    {
-        this(session, Namespace.NONE);
-    }
+    private final LongArrayQueue unsentStops = new LongArrayQueue();
 
     public SubscriberProxy(final BrokerSession session, final Namespace namespace)
     {
@@ -161,19 +158,39 @@ public final class SubscriberProxy extends RequestProxy
         return write(frame.encodedLength());
     }
 
-    public long credit(final long pullId, final long creditLimitBytes)
+    /** Give credit, if half of it is used up. Returns false if there was no room for that. */
+    public boolean giveCredit(final PullCursor queue, final int usualBytes, final NanoClock clock)
     {
-        creditEncoder
-            .wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .pullId(pullId)
-            .creditLimitBytes(creditLimitBytes);
-        return write(creditEncoder.encodedLength());
+        final Pull pull = queue.pull();
+        if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(usualBytes)))
+        {
+            final long limitBytes = pull.nextCreditLimitBytes(queue.renewCredit(usualBytes, clock));
+            creditEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pull.id()).creditLimitBytes(limitBytes);
+            if (write(creditEncoder.encodedLength()) <= 0)
+            {
+                return false;
+            }
+            pull.onCreditSent(limitBytes);
+        }
+        return true;
     }
 
-    public long pullStop(final long pullId)
+    /** End a pull at the broker, as soon as there is room. */
+    public void stop(final long pullId)
     {
-        pullStopEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId);
-        return write(pullStopEncoder.encodedLength());
+        unsentStops.addLong(pullId);
+        trySendStops();
+    }
+
+    /** Returns whether no stop is left to send. Those of a session that has ended are dropped. */
+    public boolean trySendStops()
+    {
+        while (!unsentStops.isEmpty() && (!session().isOpen() || write(pullStopEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(unsentStops.peekLong()).encodedLength()) > 0))
+        {
+            unsentStops.pollLong();
+        }
+        return unsentStops.isEmpty();
     }
 
     /** @param topicIds empty unless the session is the stream of a process. */

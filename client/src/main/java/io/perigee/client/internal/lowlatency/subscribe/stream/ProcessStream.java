@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.internal.lowlatency.session.Sessions;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.shared.Namespace;
 import io.perigee.protocol.BlockPartDecoder;
 import io.perigee.protocol.PassFrames;
 import io.perigee.transport.BrokerAddress;
@@ -44,7 +45,7 @@ final class ProcessStream extends CommonStream implements SessionFrameHandler
         this.topicIds = key.topicIds.stream().mapToInt(Integer::intValue).toArray();
         this.creditBytes = creditBytes;
         this.session = Sessions.newSession(context, transport, Lane.DELIVERY, this);
-        this.requests = new SubscriberProxy(session);
+        this.requests = new SubscriberProxy(session, Namespace.NONE);
         session.bulk(true);
     }
 
