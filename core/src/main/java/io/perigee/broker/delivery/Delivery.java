@@ -22,6 +22,7 @@ import io.perigee.broker.delivery.queue.TailReader;
 import io.perigee.broker.delivery.queue.VerifiedRecordReader;
 import io.perigee.broker.delivery.sql.FilterAdapter;
 import io.perigee.broker.delivery.sql.FilterEvaluator;
+import io.perigee.broker.delivery.stream.BlockWriter;
 import io.perigee.broker.delivery.values.LastValueReader;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueFeed;
@@ -37,6 +38,7 @@ import io.perigee.broker.watch.FilterMemory;
 import io.perigee.broker.watch.Router;
 import io.perigee.broker.watch.WatchLists;
 import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ConnectDecoder;
@@ -58,6 +60,7 @@ import io.perigee.transport.Link;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.DirectBuffer;
 
+import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.MAX_PULLS;
@@ -78,6 +81,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final TraceDecoder trace = new TraceDecoder();
     private final PassRequestDecoder passDecoder = new PassRequestDecoder();
     private final DirectReportDecoder reportDecoder = new DirectReportDecoder();
+    /** They release their segments at each tick, so that retention can remove those. */
+    private final ArrayList<LogReader> readers = new ArrayList<>();
     private final LatencyTracer tracer;
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
@@ -115,12 +120,13 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     {
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
-        this.records = new RecordPublisher(ctx, log.newReader(), shipper);
+        this.records = new RecordPublisher(ctx, newReader(log), shipper);
         this.prefetcher = new Prefetcher(ctx, log, hotTail, () -> prefetcherSignal.run());
         this.evaluator = new FilterEvaluator(ctx, log, hotTail, () -> evaluatorSignal.run());
         this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
+        final BlockWriter writer = new BlockWriter(ctx, newReader(log), hotTail, dispatcher::changePosition);
         this.passes = new Passes(
-            ctx, log, groups.topics(), pulls, prefetcher, dispatcher::messageCount, dispatcher::changePosition);
+            ctx, log, groups.topics(), pulls, prefetcher, writer, dispatcher::messageCount, dispatcher::changePosition);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
@@ -128,14 +134,15 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.lastValues = dispatcher.lastValues();
         this.values = new LastValueReader(lastValues, records);
         final VerifiedRecordReader verified =
-            new VerifiedRecordReader(hotTail, log.newReader(), records.budget().cache(), damaged);
+            new VerifiedRecordReader(hotTail, newReader(log), records.budget().cache(), damaged);
         this.queuePulls = new QueuePulls(ctx, pulls, new TailReader(log, hotTail, records),
             new CatchUpReader(verified, records, prefetcher), passes, router, dispatcher.wakeQueue());
         this.watches = new WatchAdapter(lists, queuePulls, new WatchReader(lastValues, records, router), this);
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, groups, log, queuePulls);
         this.logPulls = new LogPulls(ctx, new LogPullAdapter(ctx, groups.topics(), log),
-            new LogOrderReader(ctx, log, groups.topics(), hotTail, records, prefetcher, damaged), pulls);
+            new LogOrderReader(ctx, log, newReader(log), groups.topics(), hotTail, records, prefetcher, damaged),
+            pulls);
         this.shipper = shipper;
         this.topics = groups.topics();
         this.tracer = ctx.tracer();
@@ -212,9 +219,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
-            records.release();
-            queuePulls.catchUp.release();
-            logPulls.release();
+            readers.forEach(LogReader::release);
             passes.onTick(nowNs);
             gaps.expire(nowNs);
             publisher.closeLingering(nowNs);
@@ -355,6 +360,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             end(session, status);
         }
         return FrameAction.CONTINUE;
+    }
+
+    private LogReader newReader(final CommitLog log)
+    {
+        readers.add(log.newReader());
+        return readers.getLast();
     }
 
     private void onReport(final DeliverySession session)

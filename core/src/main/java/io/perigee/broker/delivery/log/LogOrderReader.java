@@ -58,6 +58,7 @@ public final class LogOrderReader
     public LogOrderReader(
         final BrokerContext ctx,
         final CommitLog log,
+        final LogReader reader,
         final TopicTable topics,
         final HotTail hotTail,
         final RecordPublisher publisher,
@@ -65,8 +66,8 @@ public final class LogOrderReader
         final DamagedRecordReporter damaged)
     {
         this.commitLog = log;
-        this.reader = log.newReader();
-        this.writer = new BlockWriter(ctx, log, hotTail, this::dispatchPosition);
+        this.reader = reader;
+        this.writer = new BlockWriter(ctx, reader, hotTail, this::dispatchPosition);
         this.publisher = publisher;
         this.prefetcher = prefetcher;
         this.damaged = damaged;
@@ -75,13 +76,6 @@ public final class LogOrderReader
         this.sentMessages = ctx.counters().logOrderMessages();
         this.expiredPulls = ctx.counters().logOrderExpired();
         this.segmentLength = log.identity().segmentLength();
-    }
-
-    /** Release the segment that was read last, between two cycles. */
-    void release()
-    {
-        reader.release();
-        writer.release();
     }
 
     long dispatchPosition()

@@ -64,11 +64,6 @@ public final class LogPulls
         }
     }
 
-    public void release()
-    {
-        reader.release();
-    }
-
     private void wake()
     {
         long slowestPosition = endPosition;

@@ -288,12 +288,6 @@ public final class RecordPublisher
         return true;
     }
 
-    /** Release the part of the log that was sent last. */
-    public void release()
-    {
-        reader.release();
-    }
-
     private boolean addSlice(
         final long position, final int distance, final int copy, final int length, final boolean isExcerpt)
     {

@@ -95,12 +95,6 @@ public final class CatchUpReader
         return VerifiedRecordReader.VALID == result;
     }
 
-    /** Release the files that were read last. */
-    public void release()
-    {
-        records.release();
-    }
-
     boolean findStart(final QueueCursor cursor)
     {
         return cursor.startSearch.isFound(cursor, records, prefetcher);

@@ -2,7 +2,6 @@ package io.perigee.broker.delivery.queue;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.DeliverySession;
-import io.perigee.broker.delivery.pull.HotTail;
 import io.perigee.broker.delivery.pull.Prefetch;
 import io.perigee.broker.delivery.pull.Prefetcher;
 import io.perigee.broker.delivery.pull.PullAccess;
@@ -97,6 +96,7 @@ public final class Passes
         final TopicTable topics,
         final PullScheduler scheduler,
         final Prefetcher prefetcher,
+        final BlockWriter writer,
         final LongSupplier logMessages,
         final LongSupplier logChanges)
     {
@@ -106,7 +106,7 @@ public final class Passes
         this.prefetcher = prefetcher;
         this.logMessages = logMessages;
         this.logChanges = logChanges;
-        this.writer = new BlockWriter(ctx, log, new HotTail(ctx, log), logChanges);
+        this.writer = writer;
         this.window = new WindowPublisher(ctx, log);
         this.shared = new SharedStream(ctx, topics, writer, log.logId());
         this.tracer = ctx.tracer();
@@ -162,7 +162,6 @@ public final class Passes
     /** Called many times in a review interval, between two cycles. */
     public void onTick(final long nowNs)
     {
-        writer.release();
         if (nowNs - reviewNs >= REVIEW_INTERVAL_NS)
         {
             reviewNs = nowNs;

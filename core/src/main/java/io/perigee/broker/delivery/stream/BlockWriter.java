@@ -2,7 +2,7 @@ package io.perigee.broker.delivery.stream;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delivery.pull.HotTail;
-import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.BatchLayout;
@@ -61,13 +61,13 @@ public final class BlockWriter
 
     /** @param changePosition as in {@link BlockLayout}. */
     public BlockWriter(
-        final BrokerContext ctx, final CommitLog log, final HotTail hotTail, final LongSupplier changePosition)
+        final BrokerContext ctx, final LogReader reader, final HotTail hotTail, final LongSupplier changePosition)
     {
-        this.reader = log.newReader();
+        this.reader = reader;
         this.hotTail = hotTail;
         this.dispatch = ctx.positions().dispatch();
         this.changePosition = changePosition;
-        this.segmentLength = log.identity().segmentLength();
+        this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         Arrays.fill(knownPositions, -1);
     }
 
@@ -81,12 +81,6 @@ public final class BlockWriter
     public long hotPosition()
     {
         return hotTail.startPosition();
-    }
-
-    /** Release the segment that was read last, between two cycles. */
-    public void release()
-    {
-        reader.release();
     }
 
     /**

@@ -378,8 +378,7 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
 
     public Subscriber.Position positionToStore()
     {
-        return position.isKnown() ? new Subscriber.Position(resumeOffset(), position.logId(), position.term()) :
-            position.toStore();
+        return new Subscriber.Position(position.isKnown() ? resumeOffset() : UNKNOWN, position.logId(), position.term());
     }
 
     @Override
