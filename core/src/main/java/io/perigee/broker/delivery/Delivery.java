@@ -126,7 +126,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
         final BlockWriter writer = new BlockWriter(ctx, newReader(log), hotTail, dispatcher::changePosition);
         this.passes = new Passes(
-            ctx, log, groups.topics(), pulls, prefetcher, writer, dispatcher::messageCount, dispatcher::changePosition);
+            ctx, log, groups.topics(), pulls, records, prefetcher, writer,
+            dispatcher::messageCount, dispatcher::changePosition);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);
         final Router router = new Router(ctx, log, lists, dispatcher.wakeQueue()::announceWaiter);
@@ -281,10 +282,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 }
                 break;
 
-            case PullLogDecoder.TEMPLATE_ID:
-                openLogPull(session, new PullLogDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
-                break;
-
             case PullDecoder.TEMPLATE_ID:
                 pullDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 openPull(session);
@@ -339,7 +336,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         publisher.close(session, status, nowNs());
     }
 
-    /** The frames that belong to no pull. */
+    /** The frames that can end the session. */
     private FrameAction onOtherRequest(
         final DeliverySession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
@@ -352,6 +349,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         {
             case PassRequestDecoder.TEMPLATE_ID ->
                 passes.onRequest(session, passDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder), nowNs());
+            case PullLogDecoder.TEMPLATE_ID ->
+                logPulls.open(session, new PullLogDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder), nowNs());
             case FilterPartDecoder.TEMPLATE_ID -> filters.onPart(session, buffer, offset);
             default -> shipper.onFrame(session, templateId, buffer, offset);
         };
@@ -385,14 +384,6 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private void endAll(final ErrorCode status)
     {
         sessions().forEach((session) -> end(session, status));
-    }
-
-    private void openLogPull(final DeliverySession session, final PullLogDecoder frame)
-    {
-        if (!logPulls.open(session, frame, nowNs()))
-        {
-            end(session, ErrorCode.REQUEST_INVALID);
-        }
     }
 
     private void openPull(final DeliverySession session)

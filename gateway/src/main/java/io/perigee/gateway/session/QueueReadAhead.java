@@ -189,7 +189,7 @@ public final class QueueReadAhead implements QueueRead.Listener
         if (pulls.nowNs - reportDueNs >= 0)
         {
             reportDueNs = pulls.nowNs + WAIT_INTERVAL_NS;
-            pulls.reads.reportWait(read, group, reason);
+            pulls.reads.reportGap(read, group, reason, 0);
             pulls.onGap.accept(group + ' ' + name + reason, "group '" + group + "': " + wait.describe());
         }
         return wait;
@@ -198,7 +198,7 @@ public final class QueueReadAhead implements QueueRead.Listener
     /** A group continues after the removed messages. Reports that to the broker and the log. */
     public void reportRemoved(final String group)
     {
-        pulls.reads.reportSkipped(read, group, removedCount());
+        pulls.reads.reportGap(read, group, ErrorCode.OK, removedCount());
         pulls.onGap.accept(group + ' ' + name, "group '" + group + "' skips the offsets " + offset() + " to " +
             (movedOffset - 1) + " in " + name + ", which were deleted (" + ErrorCode.OFFSET_TOO_SMALL.label() +
             "): consume faster, or retain messages for longer");

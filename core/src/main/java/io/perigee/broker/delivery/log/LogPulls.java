@@ -5,6 +5,7 @@ import io.perigee.broker.delivery.pull.DeliverySession;
 import io.perigee.broker.delivery.pull.PullScheduler;
 import io.perigee.broker.delivery.pull.PullSession;
 import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullLogDecoder;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -38,19 +39,19 @@ public final class LogPulls
         this.dispatch = ctx.positions().dispatch();
     }
 
-    /** Returns false if the session has a pull already. That bounds the number of pulls that walk the log. */
-    public boolean open(final DeliverySession session, final PullLogDecoder frame, final long nowNs)
+    /** Returns the status with which the session must end, or OK. It may have one pull that walks the log. */
+    public ErrorCode open(final DeliverySession session, final PullLogDecoder frame, final long nowNs)
     {
         if (!session.pulls.isEmpty())
         {
-            return false;
+            return ErrorCode.REQUEST_INVALID;
         }
 
         final PullSession pull = adapter.open(session, frame, reader, nowNs);
         scheduler.add(pull, nowNs);
         pulls.add(pull);
         nextTickNs = nowNs;
-        return true;
+        return ErrorCode.OK;
     }
 
     /** Wake the waiting pulls if the log has grown, and at each tick: a mark may be due, or a right withdrawn. */

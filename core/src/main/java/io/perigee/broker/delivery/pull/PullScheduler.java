@@ -96,11 +96,6 @@ public final class PullScheduler
         this.liveLength = Stretch.fullLength(ctx.journal().get(JournalContext.SEGMENT_LENGTH)) / LIVE_DIVISOR;
     }
 
-    public RecordPublisher publisher()
-    {
-        return publisher;
-    }
-
     public void onStart(final long nowNs)
     {
         nextTickNs = nowNs + TICK_NS;

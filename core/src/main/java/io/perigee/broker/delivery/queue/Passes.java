@@ -95,6 +95,7 @@ public final class Passes
         final CommitLog log,
         final TopicTable topics,
         final PullScheduler scheduler,
+        final RecordPublisher publisher,
         final Prefetcher prefetcher,
         final BlockWriter writer,
         final LongSupplier logMessages,
@@ -102,7 +103,7 @@ public final class Passes
     {
         this.topics = topics;
         this.scheduler = scheduler;
-        this.publisher = scheduler.publisher();
+        this.publisher = publisher;
         this.prefetcher = prefetcher;
         this.logMessages = logMessages;
         this.logChanges = logChanges;

@@ -160,14 +160,7 @@ public final class DirectReader
         nowNs = startNs;
     }
 
-    static boolean takes(final int templateId)
-    {
-        return BlockPartDecoder.TEMPLATE_ID == templateId || PassMarkDecoder.TEMPLATE_ID == templateId ||
-            DirectStartDecoder.TEMPLATE_ID == templateId || WindowReplyDecoder.TEMPLATE_ID == templateId ||
-            SharedOfferDecoder.TEMPLATE_ID == templateId;
-    }
-
-    /** Handle a frame that it {@link #takes}. */
+    /** Handle a frame of the pass, and refuse any other. */
     FrameAction onFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
         switch (templateId)
@@ -181,13 +174,17 @@ public final class DirectReader
                 onStart(startDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             case WindowReplyDecoder.TEMPLATE_ID ->
                 window.onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            default ->
+            case SharedOfferDecoder.TEMPLATE_ID ->
             {
                 if (PROCESS_STREAM == source || SHARED_STREAM == source)
                 {
                     returnPulls();
                 }
                 common.onOffer(new SharedOfferDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+            }
+            default ->
+            {
+                return delivery.refuseFrame(templateId);
             }
         }
         return FrameAction.CONTINUE;

@@ -173,7 +173,7 @@ public final class Pulls
     void onSkipped(final QueueSubscription queue, final long count)
     {
         queue.onMissed(count);
-        requests.reportSkipped(queue, gaps.group(), count);
+        requests.reportGap(queue, gaps.group(), ErrorCode.OK, count);
     }
 
     /** A broker has named the replica for the next messages of a queue; 0 or less is the master. */
@@ -240,7 +240,7 @@ public final class Pulls
             stoppedLag += queue.isStopped() ? queue.lag() : 0;
             if (WaitingQueue.isReported(queue.refusal()))
             {
-                requests.reportWait(queue, gaps.group(), queue.refusal());
+                requests.reportGap(queue, gaps.group(), queue.refusal(), 0);
             }
         }
         if (stoppedLag > 0)

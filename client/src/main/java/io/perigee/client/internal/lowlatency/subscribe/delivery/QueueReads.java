@@ -5,6 +5,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.GapPolicy;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSelection;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
@@ -121,16 +122,10 @@ public final class QueueReads extends PullStream<QueueRead>
         return GapPolicy.SKIP == context.get(ClientContext.GAPS);
     }
 
-    /** Report to the broker why a group waits at the offset of a read, if the link has room. */
-    public void reportWait(final QueueRead read, final String group, final ErrorCode reason)
+    /** As {@link SubscriberProxy#reportGap}. */
+    public void reportGap(final QueueRead read, final String group, final ErrorCode reason, final long skippedCount)
     {
-        requests.reportWait(read, group, reason);
-    }
-
-    /** The same for messages that it has skipped. */
-    public void reportSkipped(final QueueRead read, final String group, final long count)
-    {
-        requests.reportSkipped(read, group, count);
+        requests.reportGap(read, group, reason, skippedCount);
     }
 
     /** Free the list of tags of a read that has ended, or whose topic gets another id. */

@@ -189,10 +189,6 @@ public final class QueueStream extends PullStream<QueueSubscription>
         {
             return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
-        if (!DirectReader.takes(templateId))
-        {
-            return refuseFrame(templateId);
-        }
         return isDropping ? FrameAction.CONTINUE : direct.onFrame(templateId, buffer, offset);
     }
 

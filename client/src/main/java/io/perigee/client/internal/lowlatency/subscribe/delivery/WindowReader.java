@@ -51,11 +51,6 @@ final class WindowReader
     private boolean isClosed;
     private boolean hasFault;
 
-    WindowReader(final UnsafeBuffer window, final int length, final long epoch)
-    {
-        this(window, length, epoch, new WindowCopies());
-    }
-
     /**
      * @param window with its header.
      * @param length of the window without its header, a power of two.

@@ -27,7 +27,6 @@ public final class QueuePosition
      * A session starts where the last message was read, or where reading started, and not after the messages that the
      * filter left out: a crash may have replaced them, and the broker can tell only next to a message that was read.
      *
-     * @param newBrokerLogId 0 if the broker does not send it.
      * @return whether the position counts only when the broker has confirmed it, because it was restarted since, or has
      * another log.
      */
@@ -38,8 +37,7 @@ public final class QueuePosition
         passedOffset = reachedOffset();
         nextOffset = resumeOffset;
 
-        final boolean isConfirmable = 0 == brokerLogId ? lastReadTerm > 0 : term > 0;
-        return isConfirmable && (logId != brokerLogId || term != brokerTerm);
+        return term > 0 && (logId != brokerLogId || term != brokerTerm);
     }
 
     /** Name the broker that confirms the position next, and keep the offset. */
@@ -107,11 +105,6 @@ public final class QueuePosition
         passedOffset = UNKNOWN;
         lastReadOffset = UNKNOWN;
         lastReadTerm = 0;
-    }
-
-    public Subscriber.Position toStore()
-    {
-        return new Subscriber.Position(nextOffset, logId, term);
     }
 
     /** Go on at a position that was read in another session, perhaps from another log. */

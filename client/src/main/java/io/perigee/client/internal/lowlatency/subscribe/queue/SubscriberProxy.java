@@ -246,28 +246,11 @@ public final class SubscriberProxy extends RequestProxy
     }
 
     /**
-     * Report why a reader waits at the position of a queue, if there is room.
+     * Report why a reader waits at the position of a queue, or with OK what it has skipped, if there is room.
      *
      * @param group as the broker knows it; empty for none.
      */
-    public void reportWait(final PullCursor queue, final String group, final ErrorCode reason)
-    {
-        reportGap(queue, group, reason, 0);
-    }
-
-    /** The same for messages that it has skipped. */
-    public void reportSkipped(final PullCursor queue, final String group, final long count)
-    {
-        reportGap(queue, group, ErrorCode.OK, count);
-    }
-
-    private boolean report(final long pullId, final long offset, final long count, final long creditLimitBytes)
-    {
-        return write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId)
-            .nextQueueOffset(offset).messageCount(count).creditLimitBytes(creditLimitBytes).encodedLength()) > 0;
-    }
-
-    private void reportGap(final PullCursor queue, final String group, final ErrorCode reason, final long skippedCount)
+    public void reportGap(final PullCursor queue, final String group, final ErrorCode reason, final long skippedCount)
     {
         write(new GapReportEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
             .queueOffset(queue.position().nextOffset())
@@ -277,5 +260,11 @@ public final class SubscriberProxy extends RequestProxy
             .status(reason.status())
             .groupName(group)
             .encodedLength());
+    }
+
+    private boolean report(final long pullId, final long offset, final long count, final long creditLimitBytes)
+    {
+        return write(directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId)
+            .nextQueueOffset(offset).messageCount(count).creditLimitBytes(creditLimitBytes).encodedLength()) > 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.delivery;
 
+import io.perigee.client.internal.shared.WindowCopies;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.WindowLayout;
@@ -67,7 +68,8 @@ class TruncatedWindowTest
     {
         final Path file = directory.resolve("window");
         final MappedByteBuffer mapped = IoUtil.mapNewFile(file.toFile(), LENGTH + WindowLayout.HEADER_LENGTH);
-        final WindowReader reader = new WindowReader(withRecords(new UnsafeBuffer(mapped)), LENGTH, EPOCH);
+        final WindowReader reader =
+            new WindowReader(withRecords(new UnsafeBuffer(mapped)), LENGTH, EPOCH, new WindowCopies());
         for (int i = 0; i < rounds; i++)
         {
             prepare.accept(reader);

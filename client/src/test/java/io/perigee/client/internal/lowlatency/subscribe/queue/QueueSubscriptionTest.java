@@ -187,10 +187,12 @@ class QueueSubscriptionTest
     {
         open(LOG, 7);
         queue.seek(new Subscriber.Position(42, OTHER_LOG, 3));
-        assertEquals(new Subscriber.Position(42, OTHER_LOG, 3), position.toStore());
+        assertEquals(new Subscriber.Position(42, OTHER_LOG, 3),
+            new Subscriber.Position(position.nextOffset(), position.logId(), position.term()));
 
         queue.onConfirmed();
-        assertEquals(new Subscriber.Position(42, LOG, 7), position.toStore());
+        assertEquals(new Subscriber.Position(42, LOG, 7),
+            new Subscriber.Position(position.nextOffset(), position.logId(), position.term()));
     }
 
     private void open(final long logId, final long term)
