@@ -378,7 +378,8 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
 
     public Subscriber.Position positionToStore()
     {
-        return new Subscriber.Position(position.isKnown() ? resumeOffset() : UNKNOWN, position.logId(), position.term());
+        final long queueOffset = position.isKnown() ? resumeOffset() : UNKNOWN;
+        return new Subscriber.Position(queueOffset, position.logId(), position.term());
     }
 
     @Override
