@@ -4,6 +4,7 @@ import io.perigee.broker.TestIdentities;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.lowlatency.session.Sessions;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.shared.Namespace;
 import io.perigee.protocol.BlockLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PassFrames;
@@ -218,7 +219,7 @@ class ProcessStreamTest extends StreamFixture
         host.member.duties.add(() -> session.poll(context.nanoClock().nanoTime(), 10));
         await(session::isOpen);
 
-        await(() -> new SubscriberProxy(session)
+        await(() -> new SubscriberProxy(session, Namespace.NONE)
             .passRequest(Source.OWN_STREAM, PassFrames.Window.NONE, Integer.MAX_VALUE, topicIds) > 0);
         flow(20, 8, this::foreign);
 
