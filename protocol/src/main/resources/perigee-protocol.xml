@@ -718,6 +718,7 @@
     <field name="source" id="3" type="int32" description="0 own stream, 1 tail window, 2 stream of the process, 3 shared stream"/>
     <field name="window" id="4" type="int32" description="0 the client does not map it, 1 it would, 2 it asks for it"/>
     <field name="creditLimitBytes" id="5" type="int64" description="For the bytes of blocks, cumulative in the session"/>
+    <field name="isGuest" id="8" type="int32" description="1: the master has sent the reader to this replica, and keeps its session"/>
     <group name="topics" id="6" dimensionType="groupSizeEncoding" description="Only for the stream of a process, which has no pulls">
       <field name="topicId" id="7" type="int32"/>
     </group>

@@ -220,7 +220,7 @@ class ProcessStreamTest extends StreamFixture
         await(session::isOpen);
 
         await(() -> new SubscriberProxy(session, Namespace.NONE)
-            .passRequest(Source.OWN_STREAM, PassFrames.Window.NONE, Integer.MAX_VALUE, topicIds) > 0);
+            .passRequest(Source.OWN_STREAM, PassFrames.Window.NONE, false, Integer.MAX_VALUE, topicIds) > 0);
         flow(20, 8, this::foreign);
 
         assertTrue(session.isIdle());

@@ -22,6 +22,7 @@ import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedServer;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -183,6 +184,42 @@ class ReplicationTest extends ReplicationFixture
         assertTrue(streamedBytes > 10 * slaveBytes.get(RecordsDecoder.TEMPLATE_ID), slaveBytes::toString);
         assertEquals(streamedBytes, slaveBytes.get(BlockPartDecoder.TEMPLATE_ID));
         assertEquals(6_100, reader.readCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 20})
+    void shouldReturnFromTheStreamOfASlaveWhileMessagesFlow(final int rest)
+    {
+        final SimulatedReplica slave = addSlave();
+        send(3_000);
+        final ReplicaReader reader = set.addReader(false);
+        for (int i = 0; i < 3_000 / rest; i++)
+        {
+            send(rest);
+        }
+        set.await(reader::isAtEnd, "the reader stops");
+        set.pass(SECOND_NS / 2);
+        final long frames = set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER);
+        send(100);
+        set.await(reader::isAtEnd, "the reader stops");
+
+        assertTrue(slave.isFollowing() && frames > 20, frames + " frames");
+        assertEquals(frames, set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER));
+    }
+
+    @Test
+    void shouldReadABacklogOfASharedTopicAtTheSlave()
+    {
+        set.network.groups().share(SimulatedServer.address(2), "prices");
+        set.add(ReplicaRole.SLAVE,
+            (ctx) -> ctx.set(BrokerContext.SHARED_TOPICS, BrokerSwarm.topicName(0) + ":unencrypted"));
+        set.awaitEqualLogs();
+        send(3_000);
+        final ReplicaReader reader = set.addReader(false);
+        set.await(reader::isAtEnd, "the reader stops");
+
+        assertTrue(set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER) > 200);
+        assertEquals(3_000, reader.readCount());
     }
 
     @Test

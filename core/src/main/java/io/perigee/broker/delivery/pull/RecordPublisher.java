@@ -334,15 +334,15 @@ public final class RecordPublisher
         }
     }
 
-    /** Whether a session should read the messages at a position from another replica. */
-    public boolean suggestsOther(final DeliverySession session, final long position)
+    /** The replica from which a session should read the messages at a position; 0 or less is the master. */
+    public int suggestedBrokerId(final DeliverySession session, final long position)
     {
-        return positions.term().isFollowing() != shipper.suggestedBrokerId(position, session.id) > 0;
+        return shipper.suggestedBrokerId(position, session.id);
     }
 
     private int suggestion(final long nextOffset, final long maxOffset)
     {
-        return nextOffset >= maxOffset ? 0 : shipper.suggestedBrokerId(slicePositions[0], pull.session().id);
+        return nextOffset >= maxOffset ? 0 : suggestedBrokerId(pull.session(), slicePositions[0]);
     }
 
     private boolean sendPart(final long nextOffset, final long maxOffset)

@@ -47,6 +47,8 @@ final class Pass implements PullSource
     final DeliverySession session;
     final PullSession pull;
     final PassCursors cursors;
+    /** Whether the master has sent the client here for a backlog. */
+    final boolean isGuest;
     /** Empty unless this is the stream of a process. */
     final IntArrayList topicIds = new IntArrayList(0, IntArrayList.DEFAULT_NULL_VALUE);
     final LogStream stream;
@@ -72,13 +74,12 @@ final class Pass implements PullSource
     private final Passes passes;
     private State state = State.OFF;
     private long wastedLength;
-    /** Whether the stream has started at the right replica. It ends when another is, as only pulls can move there. */
-    private boolean isAtItsReplica;
 
     Pass(final DeliverySession session, final Passes passes, final PassRequestDecoder request, final long nowNs)
     {
         this.session = session;
         this.passes = passes;
+        this.isGuest = 1 == request.isGuest();
         this.cursors = new PassCursors(passes.topics);
         this.nextMarkNs = nowNs;
         this.nextSampleNs = nowNs;
@@ -101,6 +102,13 @@ final class Pass implements PullSource
         return !topicIds.isEmpty();
     }
 
+    /** Whether the client is to read on at another replica. Only a pull can send it there. */
+    boolean belongsElsewhere(final long position)
+    {
+        final boolean isForSlave = passes.publisher.suggestedBrokerId(session, position) > 0;
+        return isGuest ? !isForSlave : isForSlave && !session.term.isFollowing() && !isOfProcess();
+    }
+
     State state()
     {
         return state;
@@ -118,7 +126,6 @@ final class Pass implements PullSource
         stream.start(position);
         pull.prefetch.forget();
         wastedLength = 0;
-        isAtItsReplica = !isOfProcess() && !passes.publisher.suggestsOther(session, position);
     }
 
     /** Make the client return all pulls. */
@@ -143,8 +150,7 @@ final class Pass implements PullSource
     @Override
     public boolean send(final long nowNs)
     {
-        if (isAtItsReplica && State.STREAMING == state && !stream.hasRest() &&
-            passes.publisher.suggestsOther(session, stream.position()))
+        if (State.STREAMING == state && !stream.hasRest() && belongsElsewhere(stream.position()))
         {
             end();
         }

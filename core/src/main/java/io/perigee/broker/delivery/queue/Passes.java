@@ -191,7 +191,8 @@ public final class Passes
         {
             pass.isWindowOffered = window.trySendOffer(session);
         }
-        final boolean isShared = shared.admits(session) && (pass.isSharedOffered || hasSharedTopic(pass));
+        final boolean isShared =
+            !pass.isGuest && shared.admits(session) && (pass.isSharedOffered || hasSharedTopic(pass));
         if (isShared != pass.isSharedOffered && shared.trySendOffer(session, isShared))
         {
             pass.isSharedOffered = isShared;
@@ -388,7 +389,7 @@ public final class Passes
         final long position = isDueIfLive || cursor.isCatchingUp ? nextRecordPosition(cursor, nowNs) : NO_POSITION;
         final boolean isDue = NO_POSITION != position &&
             (isDueIfLive && isLive(position) || wantsMuchOfBacklog(pass, cursor, position));
-        return isDue ? position : NO_POSITION;
+        return isDue && !pass.belongsElsewhere(position) ? position : NO_POSITION;
     }
 
     /** Whether the source of the pass can have the messages of a further pull from a position on. */
@@ -420,8 +421,7 @@ public final class Passes
         final long backlog = dispatch.get() - position;
         final double wanted =
             (double)(cursor.entries().maxOffset() - cursor.nextOffset) * entry.length() * pass.session.pulls.size();
-        return cursor.wantsAll && backlog >= Stretch.fullLength(segmentLength) && wanted >= backlog / 2.0 &&
-            (pass.session.term.isFollowing() || !publisher.suggestsOther(pass.session, position));
+        return cursor.wantsAll && backlog >= Stretch.fullLength(segmentLength) && wanted >= backlog / 2.0;
     }
 
     /** Whether a position lies in the newer half of the tail window. */

@@ -7,13 +7,13 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.lowlatency.session.Connection;
+import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.lowlatency.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.GuardedHandler;
-import io.perigee.client.internal.lowlatency.session.Deadline;
 import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;

@@ -22,7 +22,7 @@ public final class DirectPulls
     private final int creditBytes;
     private final boolean isAtSlave;
     private int count;
-    /** The queue at which the search for one in the pass starts. */
+    /** No queue before this index is read in the pass. */
     private int readingIndex;
     private boolean isReturnDue;
     private boolean isOverdue;
@@ -53,15 +53,11 @@ public final class DirectPulls
     boolean isReading()
     {
         final QueueSubscription[] queues = topics.queues();
-        for (int i = 0; i < queues.length && count > 0; i++, readingIndex++)
+        while (readingIndex < queues.length && !reads(queues[readingIndex]))
         {
-            readingIndex %= queues.length;
-            if (reads(queues[readingIndex]))
-            {
-                return true;
-            }
+            readingIndex++;
         }
-        return false;
+        return readingIndex < queues.length;
     }
 
     /** Whether the last report has found a message unread that the broker had named before the report before it. */
@@ -74,6 +70,7 @@ public final class DirectPulls
     {
         final DirectPull direct = queue.pull().direct();
         nextReportNs = 0 == count++ ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
+        readingIndex = 0;
         direct.transition(DirectPull.State.READING);
         direct.reportedOffset = QueuePosition.UNKNOWN;
         direct.reportedEnd = QueuePosition.UNKNOWN;

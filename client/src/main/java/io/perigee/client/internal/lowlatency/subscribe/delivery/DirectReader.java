@@ -71,7 +71,7 @@ public final class DirectReader
     {
         // Loading a class allocates tens of kilobytes, which must not happen in the poll that starts a pass.
         Objects.requireNonNull(List.of(BatchLayout.class, BlockLayout.class, Block.class, RecordType.class,
-             Result.DONE, CommonReader.Next.END));
+            Result.DONE, CommonReader.Next.END));
     }
 
     final DirectPulls pulls;
@@ -475,7 +475,8 @@ public final class DirectReader
         final long creditBytes = (long)delivery.pulls().creditBytes() * Math.max(1, pulls.size());
         final boolean isDue = source != namedSource || window.wish() != namedWish ||
             creditLimitBytes - receivedBytes <= creditBytes / 2;
-        if (isDue && delivery.requests.passRequest(source, window.wish(), receivedBytes + creditBytes, NO_TOPICS) > 0)
+        if (isDue && delivery.requests.passRequest(
+            source, window.wish(), delivery.isAtSlave, receivedBytes + creditBytes, NO_TOPICS) > 0)
         {
             namedSource = source;
             namedWish = window.wish();

@@ -121,7 +121,7 @@ public final class LogStream extends PullStream<PullCursor>
         invoker.endPoll();
         if (log.pull().isCreditDue())
         {
-            requests.giveCredit(log,  creditBytes, context.nanoClock());
+            requests.giveCredit(log, creditBytes, context.nanoClock());
         }
         return invoker.delivered();
     }
@@ -341,7 +341,7 @@ public final class LogStream extends PullStream<PullCursor>
     {
         pauseNs = MIN_RETRY_NS;
         lagBytes = Math.max(0, newLagBytes);
-        requests.giveCredit(log,  creditBytes, context.nanoClock());
+        requests.giveCredit(log, creditBytes, context.nanoClock());
     }
 
     private FrameAction onSingle(final DirectBuffer buffer, final int offset, final int length)

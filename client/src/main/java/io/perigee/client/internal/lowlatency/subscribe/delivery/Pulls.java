@@ -258,7 +258,8 @@ public final class Pulls
             isRetryDue = false;
             isRequestDue = true;
         }
-        if (!requests.trySendStops() || !isRequestDue || !session.isOpen())
+        if (!requests.trySendStops() || null != slaveRequests && !slaveRequests.trySendStops() || !isRequestDue ||
+            !session.isOpen())
         {
             return;
         }

@@ -117,7 +117,6 @@ public final class QueueStream extends PullStream<QueueSubscription>
         invoker.beginPoll(messageHandler, messageLimit);
         final int frameLimit = frameLimit(messageLimit);
         direct.poll(nowNs, frameLimit);
-        requests.trySendStops();
         definitions.report();
         if (definitions.poll(nowNs))
         {

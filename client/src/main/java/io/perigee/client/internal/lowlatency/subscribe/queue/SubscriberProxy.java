@@ -11,7 +11,8 @@ import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
-import io.perigee.protocol.PassFrames;
+import io.perigee.protocol.PassFrames.Source;
+import io.perigee.protocol.PassFrames.Window;
 import io.perigee.protocol.PassRequestEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullLogEncoder;
@@ -195,18 +196,16 @@ public final class SubscriberProxy extends RequestProxy
 
     /** @param topicIds empty unless the session is the stream of a process. */
     public long passRequest(
-        final PassFrames.Source source,
-        final PassFrames.Window window,
-        final long creditLimitBytes,
-        final int[] topicIds)
+        final Source source, final Window window, final boolean isGuest, final long limitBytes, final int[] topicIds)
     {
         final PassRequestEncoder.TopicsEncoder rows = passRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .source(source.ordinal()).window(window.ordinal()).creditLimitBytes(creditLimitBytes)
+            .source(source.ordinal()).window(window.ordinal()).creditLimitBytes(limitBytes).isGuest(isGuest ? 1 : 0)
             .topicsCount(topicIds.length);
         for (final int topicId : topicIds)
         {
             rows.next().topicId(topicId);
         }
+
         return write(passRequestEncoder.encodedLength());
     }
 

@@ -262,7 +262,7 @@ public final class CommonReader
     {
         for (final QueueSubscription queue : topics.queues())
         {
-            if (queue.pull().direct().isReading() && stream.carries(queue))
+            if (queue.pull().direct().isReading() && !queue.pull().isAtSlave() && stream.carries(queue))
             {
                 return true;
             }

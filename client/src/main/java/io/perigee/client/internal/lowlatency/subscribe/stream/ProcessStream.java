@@ -101,7 +101,7 @@ final class ProcessStream extends CommonStream implements SessionFrameHandler
             end();
         }
         else if (session.isOpen() && creditLimitBytes - receivedBytes <= creditBytes / 2 && requests.passRequest(
-            PassFrames.Source.OWN_STREAM, PassFrames.Window.NONE, receivedBytes + creditBytes, topicIds) > 0)
+            PassFrames.Source.OWN_STREAM, PassFrames.Window.NONE, false, receivedBytes + creditBytes, topicIds) > 0)
         {
             creditLimitBytes = receivedBytes + creditBytes;
         }
