@@ -155,8 +155,7 @@ class ReplicationTest extends ReplicationFixture
         send(3_000);
         final ReplicaReader reader = set.addReader(true);
         set.await(reader::isAtEnd, "the reader stops");
-        // A pull at the end of its queue leaves the slave with its long poll.
-        set.pass(SECOND_NS / 2);
+        set.pass(SECOND_NS / 100);
         final long frames = set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER);
         send(100);
         set.await(reader::isAtEnd, "the reader stops");
@@ -176,7 +175,7 @@ class ReplicationTest extends ReplicationFixture
             slaveBytes.getAndAdd(FrameGuard.check(frame, 0, frame.capacity()), frame.capacity()));
         final ReplicaReader reader = set.addReader(true);
         set.await(reader::isAtEnd, "the reader stops");
-        set.pass(SECOND_NS / 2);
+        set.pass(SECOND_NS / 100);
         final int streamedBytes = slaveBytes.get(BlockPartDecoder.TEMPLATE_ID);
         send(100);
         set.await(reader::isAtEnd, "the reader stops");
@@ -198,7 +197,7 @@ class ReplicationTest extends ReplicationFixture
             send(rest);
         }
         set.await(reader::isAtEnd, "the reader stops");
-        set.pass(SECOND_NS / 2);
+        set.pass(SECOND_NS / 100);
         final long frames = set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER);
         send(100);
         set.await(reader::isAtEnd, "the reader stops");

@@ -310,6 +310,8 @@ public final class Passes
     /** The client has returned a pull. */
     void onReturned(final QueueCursor cursor, final long nowNs)
     {
+        // Even at the end of its queue, the pull of a guest needs a frame that sends it back to the master.
+        cursor.pull.isUnconfirmed |= Pass.of(cursor.pull.session()).isGuest;
         cursor.leavePass();
         final boolean wasBrief = nowNs - cursor.joinedNs < Math.max(MIN_REJOIN_NS, cursor.rejoinNs);
         cursor.rejoinNs = wasBrief ? Math.clamp(2 * cursor.rejoinNs, MIN_REJOIN_NS, MAX_REJOIN_NS) : 0;
