@@ -50,6 +50,7 @@ public final class Flusher implements Duty
     private final boolean isSync;
     private final long intervalNs;
     private final long urgentLength;
+    private CacheBudget cacheBudget;
     private long nextFlushNs;
     private boolean isCut;
 
@@ -72,6 +73,7 @@ public final class Flusher implements Duty
     @Override
     public void onStart(final long nowNs)
     {
+        cacheBudget = new CacheBudget(nowNs);
         nextFlushNs = nowNs + intervalNs;
     }
 
@@ -104,7 +106,8 @@ public final class Flusher implements Duty
             return 0;
         }
         nextFlushNs = nowNs + intervalNs;
-        logFlusher.cacheAll(!isSync && 0 == replica.requiredSlaves);
+        logFlusher.cacheAll(
+            !isSync && 0 == replica.requiredSlaves && cacheBudget.onWrite(appendPosition - durablePosition, nowNs));
         logFlusher.force(appendPosition);
         tracer.onDurable(appendPosition);
         durable.set(appendPosition);
