@@ -117,9 +117,9 @@ public final class DirectReader
         this.delivery = delivery;
         this.session = delivery.session();
         this.topics = topics;
-        this.pulls = new DirectPulls(delivery.requests, topics, delivery.pulls().creditBytes(), delivery.isAtSlave);
+        this.pulls = new DirectPulls(delivery.requests, topics, delivery.pulls().creditBytes, delivery.isAtSlave);
         this.window = new DirectWindow(context, delivery.isAtSlave ? new Subscription() : subscription);
-        this.common = new CommonReader(context, session, topics, delivery.pulls().creditBytes());
+        this.common = new CommonReader(context, session, topics, delivery.pulls().creditBytes);
         this.records = new PassRecords(delivery, topics, pulls);
         this.windowPass = new WindowPass(delivery, records, pulls, context.nanoClock());
         this.blocks = new BlockPass(records);
@@ -472,7 +472,7 @@ public final class DirectReader
     /** Name the source, and give credit if half of it is used up. */
     private void sendRequest()
     {
-        final long creditBytes = (long)delivery.pulls().creditBytes() * Math.max(1, pulls.size());
+        final long creditBytes = (long)delivery.pulls().creditBytes * Math.max(1, pulls.size());
         final boolean isDue = source != namedSource || window.wish() != namedWish ||
             creditLimitBytes - receivedBytes <= creditBytes / 2;
         if (isDue && delivery.requests.passRequest(

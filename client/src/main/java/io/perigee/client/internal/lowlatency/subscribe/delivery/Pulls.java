@@ -27,13 +27,14 @@ public final class Pulls
     /** After a queue has returned from the slave, so that none alternates between the replicas. */
     private static final long SLAVE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Of one queue. */
+    final int creditBytes;
     private final BrokerSession session;
     private final SubscriberProxy requests;
     private final GroupMembership membership;
     private final QueueRefusals refusals;
     private final QueueGaps gaps;
     private final NanoClock clock;
-    private final int creditBytes;
     private final int longPollMs;
     private QueueSubscription[] queues = {};
     private Consumer<QueueSubscription> lossHandler = (queue) -> {};
@@ -87,12 +88,6 @@ public final class Pulls
     public void lossHandler(final Consumer<QueueSubscription> handler)
     {
         lossHandler = handler;
-    }
-
-    /** Of one queue. */
-    int creditBytes()
-    {
-        return creditBytes;
     }
 
     /** Whether all queues were pulled or refused in this session. */
@@ -258,8 +253,7 @@ public final class Pulls
             isRetryDue = false;
             isRequestDue = true;
         }
-        if (!requests.trySendStops() || null != slaveRequests && !slaveRequests.trySendStops() || !isRequestDue ||
-            !session.isOpen())
+        if (!trySendStops() || !isRequestDue || !session.isOpen())
         {
             return;
         }
@@ -301,6 +295,11 @@ public final class Pulls
         }
         refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
         return false;
+    }
+
+    private boolean trySendStops()
+    {
+        return requests.trySendStops() && (null == slaveRequests || slaveRequests.trySendStops());
     }
 
     private static boolean isDue(final QueueSubscription queue)
