@@ -70,6 +70,8 @@ final class OldClientProgram implements TransactionListener
         producer.setVipChannelEnabled(true);
         producer.setSendMsgTimeout(30_000);
         producer.start();
+        // The client gives a query of the route only 3 s, in which a new JVM must also start Netty.
+        Await.until(() -> hasRoute(producer));
 
         producer.send(new Message(topic, "other", "filtered".getBytes(UTF_8)));
         producer.sendMessageInTransaction(message("rolled back"), LocalTransactionState.ROLLBACK_MESSAGE);
@@ -80,6 +82,18 @@ final class OldClientProgram implements TransactionListener
         final Message delayed = message("delayed");
         delayed.setDelayTimeLevel(1);
         producer.send(delayed);
+    }
+
+    private boolean hasRoute(final TransactionMQProducer producer)
+    {
+        try
+        {
+            return !producer.fetchPublishMessageQueues(topic).isEmpty();
+        }
+        catch (final MQClientException ignored)
+        {
+            return false;
+        }
     }
 
     private void receiveByTag() throws MQClientException
