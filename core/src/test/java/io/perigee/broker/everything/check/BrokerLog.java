@@ -21,6 +21,8 @@ public final class BrokerLog
     public final List<Stored> records = new ArrayList<>();
     public final List<Tap> taps = new ArrayList<>();
     public long endPosition;
+    /** Of all parts of the snapshots that services have stored. */
+    public long snapshotsLength;
     /** Of the last start or election. */
     public long termPosition;
     public int takeBackCount;
@@ -105,6 +107,7 @@ public final class BrokerLog
         if (null != topic && topic.endsWith("%snapshots"))
         {
             snapshotPositions.put(topic, position);
+            snapshotsLength += message.length();
         }
         return taps.stream().anyMatch((tap) -> tap.onMessage(topic, message, position));
     }

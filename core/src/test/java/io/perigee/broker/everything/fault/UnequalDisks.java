@@ -71,9 +71,18 @@ final class UnequalDisks extends Fault
         final long length = 3 * freeBytes / 2;
         final long timeoutNs =
             Math.max(SECONDS.toNanos(15), length / cluster.swarm.segmentLength() * SEGMENT_TIMEOUT_NS);
-        world.checker.require(Flood.send(world, log.broker, length, PAUSE_NS, timeoutNs),
-            Verdict.STUCK, () -> "the followers have no space: " + replicas.stream().map(UnequalDisks::describe)
-                .toList());
+        final long snapshotsLength = log.snapshotsLength;
+        boolean hasGrown = Flood.send(world, log.broker, length, PAUSE_NS, timeoutNs);
+        if (!hasGrown && log.snapshotsLength > snapshotsLength)
+        {
+            // The manual asks for five times the length of the snapshots too, which was not known before.
+            final long addedBytes = 5 * (log.snapshotsLength - snapshotsLength);
+            replicas.stream().filter((each) -> leader != each).forEach((each) -> each.storage.capacityBytes(
+                each.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + addedBytes));
+            hasGrown = Flood.send(world, log.broker, length, PAUSE_NS, timeoutNs);
+        }
+        world.checker.require(hasGrown, Verdict.STUCK,
+            () -> "the followers have no space: " + replicas.stream().map(UnequalDisks::describe).toList());
         replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
     }
 
