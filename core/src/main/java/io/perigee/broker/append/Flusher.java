@@ -46,6 +46,7 @@ public final class Flusher implements Duty
     private final Position append;
     private final Position durable;
     private final AtomicCounter forces;
+    private final AtomicCounter pulls;
     private final LatencyTracer tracer;
     private final boolean isSync;
     private final long intervalNs;
@@ -63,6 +64,7 @@ public final class Flusher implements Duty
         this.append = positions.append();
         this.durable = positions.durable();
         this.forces = ctx.counters().forces();
+        this.pulls = ctx.counters().pulls();
         this.tracer = ctx.tracer();
         this.isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         this.intervalNs = ctx.get(FLUSH_INTERVAL);
@@ -106,8 +108,9 @@ public final class Flusher implements Duty
             return 0;
         }
         nextFlushNs = nowNs + intervalNs;
-        logFlusher.cacheAll(
-            !isSync && 0 == replica.requiredSlaves && cacheBudget.onWrite(appendPosition - durablePosition, nowNs));
+        // Without readers, the cache takes no time from them, and each of these messages will be read late.
+        logFlusher.cacheAll(!isSync && 0 == replica.requiredSlaves &&
+            (0 == pulls.get() || cacheBudget.onWrite(appendPosition - durablePosition, nowNs)));
         logFlusher.force(appendPosition);
         tracer.onDurable(appendPosition);
         durable.set(appendPosition);
