@@ -126,7 +126,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.pulls = new PullScheduler(ctx, records, consumeQueues, prefetcher, evaluator.scans);
         final BlockWriter writer = new BlockWriter(ctx, newReader(log), hotTail, dispatcher::changePosition);
         this.passes = new Passes(
-            ctx, log, groups.topics(), pulls, records, prefetcher, writer,
+            ctx, log, groups.topics(), pulls, prefetcher, writer,
             dispatcher::messageCount, dispatcher::changePosition);
         final FilterMemory filterMemory = new FilterMemory(ctx);
         final WatchLists lists = new WatchLists(ctx, filterMemory);

@@ -47,7 +47,7 @@ public final class PullScheduler
     /** Each visit of a late session is charged this much, even if its link has no room. */
     private static final int VISIT_LENGTH = 512;
 
-    private final RecordPublisher publisher;
+    public final RecordPublisher publisher;
     private final ReadBudget budget;
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue[] prefetches;

@@ -95,7 +95,6 @@ public final class Passes
         final CommitLog log,
         final TopicTable topics,
         final PullScheduler scheduler,
-        final RecordPublisher publisher,
         final Prefetcher prefetcher,
         final BlockWriter writer,
         final LongSupplier logMessages,
@@ -103,7 +102,7 @@ public final class Passes
     {
         this.topics = topics;
         this.scheduler = scheduler;
-        this.publisher = publisher;
+        this.publisher = scheduler.publisher;
         this.prefetcher = prefetcher;
         this.logMessages = logMessages;
         this.logChanges = logChanges;
