@@ -47,8 +47,6 @@ final class BrokerThreads
     /** Housekeeping and the preparer wake whenever the log has grown by this length, or this part of a segment. */
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
     private static final int STEPS_PER_SEGMENT = 16;
-    /** The log grows without a signal for each message, so its readers follow it in stretches. */
-    private static final WaitPlan FOLLOWER = WaitPlan.every(MAX_WAIT_NS);
     private static final WaitPlan PREFETCHER = WaitPlan.BACKGROUND.resting(REST_NS, LULL_NS);
     /** It naps after work, so that the hot thread rarely pays the system call that wakes it. */
     private static final WaitPlan EVALUATOR = WaitPlan.every(FOLLOW_UP_NS).resting(REST_NS, FOREVER);
@@ -56,7 +54,7 @@ final class BrokerThreads
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final Waiter flusher;
-    private final Waiter housekeeping;
+    private final Waiter housekeeping = new Waiter(WaitPlan.LULL);
     private final Waiter prefetcher = new Waiter(PREFETCHER);
     private final Waiter preparer = new Waiter(WaitPlan.LULL);
     private final Waiter evaluator = new Waiter(EVALUATOR);
@@ -76,7 +74,6 @@ final class BrokerThreads
         flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? async :
             IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? WaitPlan.SPIN : WaitPlan.LULL, WaitPlan.LULL);
         flushGate = new FlushGate(flusher);
-        housekeeping = lull.newWaiter(FOLLOWER, WaitPlan.LULL);
         ctx.signals().connect(housekeeping, prefetcher);
     }
 

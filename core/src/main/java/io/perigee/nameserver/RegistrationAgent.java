@@ -122,6 +122,13 @@ public final class RegistrationAgent implements Agent
         return registeredCount;
     }
 
+    /** Changes whenever there is something new to register. Any thread; it does not allocate. */
+    public long changeCount()
+    {
+        return context.topics().version() + context.topics().placements().committed().version() +
+            context.term().getAsLong() + context.leaderTerm().getAsLong();
+    }
+
     /** Whether every NameServer has accepted the first registration, or had its time. Any thread. */
     public boolean hasAttempted()
     {

@@ -87,6 +87,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     private final boolean usesDoorbell;
     private boolean isServing;
     private long cycleNs;
+    private long watchedNs;
     /** Of this cycle. Heartbeats of the media driver bring no work for background threads. */
     private int socketWork;
     private int busyCycles;
@@ -119,6 +120,8 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         sessions = load::sessions;
         lullControl = new LullControl(lull, messages, this::prepare);
         usesDoorbell = IdleStrategyKind.YIELD == kind && Source.CLIENTS == source;
+        lull.isWatching(true);
+        watchedNs = nowNs;
         intervalNs = nowNs;
         intervalPosition = load.position();
     }
@@ -138,6 +141,11 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     @Override
     public void idle(final int workCount)
     {
+        if (cycleNs - watchedNs >= MIN_TICK_NS)
+        {
+            watchedNs = cycleNs;
+            lull.checkWatches();
+        }
         if (lull.isOn())
         {
             lullControl.onCycle(workCount - socketWork);
@@ -188,6 +196,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     public void close()
     {
         waiter.reset();
+        lull.isWatching(false);
         lull.end();
     }
 

@@ -98,6 +98,24 @@ class EventLoopTest implements EventLoop.Load, ServerTransport
     }
 
     @Test
+    void shouldReportEachWatchedChangeWithinAMillisecond()
+    {
+        final long[] number = {0};
+        final List<Long> changes = new ArrayList<>();
+        lull.watch(() -> number[0], () -> changes.add(number[0]));
+        start(Source.CLIENTS);
+        assertTrue(lull.isWatching());
+
+        number[0] = 7;
+        idleAfter(MIN_TICK_NS);
+        idleAfter(MIN_TICK_NS);
+        number[0] = 8;
+        idleAfter(MIN_TICK_NS);
+
+        assertEquals(List.of(7L, 8L), changes);
+    }
+
+    @Test
     void shouldNapSoonAfterAShortBurstAndLongerWithoutSessions()
     {
         start(Source.GROUP);

@@ -8,10 +8,12 @@ import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
+import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.platform.address.HostNames;
 import io.perigee.platform.address.HostPort;
 import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.idle.Lull;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;
 import io.perigee.platform.thread.CoreLayout;
@@ -261,7 +263,6 @@ public final class PerigeeServer implements AutoCloseable
         final DatagramPort port = null == udp ? null : tcp.secure(udp, selector::wakeUp);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
-        final Waiter waiter = transport.lull().newWaiter(WaitPlan.CONTROL, WaitPlan.LULL, selector);
         http = tcp.startHttp(log, this::warn);
         final CounterMetrics counters = new CounterMetrics(transport.counters());
         final BrokerContext brokerContext = brokerContext().counterFactory(counters).noticeHandler(this::onNotice);
@@ -289,7 +290,7 @@ public final class PerigeeServer implements AutoCloseable
             .warningHandler(this::warn)
             .errorHandler((refusal) -> warn(refusal.getMessage())));
         final NameServerCounters nameServer = null == port ? null : new NameServerCounters(transport.counters());
-        launched.add(NameServerProcess.start(log, waiter, null == port ?
+        launched.add(NameServerProcess.start(log, registrationWaiter(selector), null == port ?
             new CompositeAgent(registration, log.agent()) : new CompositeAgent(
                 NameServerProcess.newNameServer(context, port, nameServer, log, security), registration, log.agent())));
         if (null != http)
@@ -298,6 +299,17 @@ public final class PerigeeServer implements AutoCloseable
         }
         launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
+    }
+
+    /** Datagrams end its sleep, and so does each change that the broker must register. */
+    private Waiter registrationWaiter(final SelectorBlocker selector)
+    {
+        final Lull lull = transport.lull();
+        final WaitPlan watched =
+            WaitPlan.every(Math.min(WaitPlan.LULL_NS, context.get(RegistrationContext.BEAT_INTERVAL) / 2));
+        final Waiter waiter = new Waiter(() -> lull.isWatching() ? watched : WaitPlan.CONTROL, selector);
+        lull.watch(registration::changeCount, waiter::wake);
+        return waiter;
     }
 
     /** Version 0.6 has not marked its log as secured, and only a broker with credentials writes an audit log. */

@@ -117,7 +117,7 @@ public final class Checkpointer implements Duty
     public long dueInNs(final long nowNs)
     {
         final long restInNs = pausedUntilNs - nowNs;
-        return Math.min(marks.dueInNs(nowNs), restInNs > 0 ? restInNs : task.isActive() ? FOLLOW_INTERVAL_NS : FOREVER);
+        return restInNs > 0 ? restInNs : task.isActive() ? FOLLOW_INTERVAL_NS : FOREVER;
     }
 
     @Override

@@ -6,13 +6,10 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
 
-import static io.perigee.platform.idle.WaitPlan.FOREVER;
-import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
-
 /**
  * Writes the durable position to the checkpoint file, so that the next start can tell rot from a torn tail. Each record
- * carries such a mark, too, but none follows the last records: 50 ms after the last force they are covered here. Part
- * of housekeeping.
+ * carries such a mark, too, but none follows the last records: they are covered here when two cycles of housekeeping
+ * have found no further force, so within 250 ms.
  */
 public final class DurableMarks
 {
@@ -25,7 +22,6 @@ public final class DurableMarks
     private long seenPosition;
     private long seenNs;
     private long markedNs;
-    private long cycleNs;
 
     public DurableMarks(final CheckpointWriter checkpoints, final Position durable, final AtomicCounter marks)
     {
@@ -38,7 +34,6 @@ public final class DurableMarks
     {
         seenPosition = durable.get();
         seenNs = nowNs;
-        cycleNs = nowNs;
         markedNs = nowNs;
     }
 
@@ -53,10 +48,8 @@ public final class DurableMarks
         if (position != seenPosition)
         {
             seenPosition = position;
-            // The force has ended during the thread's last sleep.
-            seenNs = nowNs - Math.min(nowNs - cycleNs, MAX_WAIT_NS);
+            seenNs = nowNs;
         }
-        cycleNs = nowNs;
         if (position > checkpoints.current().durablePosition() &&
             (nowNs - seenNs >= QUIET_NS || nowNs - markedNs >= INTERVAL_NS))
         {
@@ -64,11 +57,5 @@ public final class DurableMarks
             markedNs = nowNs;
             marks.increment();
         }
-    }
-
-    /** Time until a mark is due, unless the log is forced again. */
-    long dueInNs(final long nowNs)
-    {
-        return seenPosition > checkpoints.current().durablePosition() ? seenNs + QUIET_NS - nowNs : FOREVER;
     }
 }

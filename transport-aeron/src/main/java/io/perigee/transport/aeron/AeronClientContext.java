@@ -45,7 +45,7 @@ public final class AeronClientContext extends Settings<AeronClientContext>
 
     public static final Setting<UdpThreading> UDP_THREADING = choice(
         "perigee.client.udp.threading", UdpThreading.SHARED,
-        "Threads for UDP: shared (the callers, and two in the background) or invoker (only the callers).");
+        "Threads for UDP: shared (the callers, and one in the background) or invoker (only the callers).");
     public static final Setting<String> CREDENTIALS = optionalPath(
         "perigee.client.credentials", "File from 'access issue'. With it, every UDP link to a broker uses TLS.");
 

@@ -392,7 +392,7 @@ public final class AeronClientTransport implements ClientTransport
         {
             replaced.add(connectionByDirectory.remove(directory));
         }
-        final ConductorRunner runner = isOurs ? ConductorRunner.of(ownDriver) : ConductorRunner.onThread();
+        final ConductorRunner runner = isOurs ? ConductorRunner.of(ownDriver) : ConductorRunner.onRestingThread();
         final AeronConnection connection = Uninterruptible.call(() -> new AeronConnection(
             directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}, runner));
         connectionByDirectory.put(directory, connection);

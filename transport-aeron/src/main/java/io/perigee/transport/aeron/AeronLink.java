@@ -343,6 +343,10 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         {
             pacer.onRefusal();
         }
+        if (null != writeMeter && TransportResult.BACK_PRESSURED == result)
+        {
+            writeMeter.onFull();
+        }
 
         return result;
     }

@@ -3,7 +3,7 @@ package io.perigee.transport.aeron;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;
 import io.perigee.platform.thread.SharedThread;
-import io.perigee.transport.aeron.driver.DriverInvoker;
+import io.perigee.transport.aeron.driver.DriverClient;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -13,30 +13,26 @@ import org.agrona.concurrent.AgentRunner;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the conductor of one Aeron client: on a thread of its own, or in the calls of its links.
+ * Runs the conductor of one Aeron client: on a thread of its own, or within a shared media driver of this process.
  */
 abstract class ConductorRunner
 {
-    /** For a driver whose news the thread finds only by polling. */
+    /** For a server, whose thread finds the streams of new clients only by polling. */
     static ConductorRunner onThread()
     {
         return new OnThread(WaitPlan.CONTROL);
     }
 
-    /** For a driver in this process. A shared one wakes the thread when it has news. */
+    /** For a client of another process's driver. No message waits for its thread once the links are open. */
+    static ConductorRunner onRestingThread()
+    {
+        return new OnThread(WaitPlan.LULL);
+    }
+
+    /** For a driver in this process. */
     static ConductorRunner of(final EmbeddedDriver driver)
     {
-        if (null != driver.invoker())
-        {
-            return new InCalls(driver.invoker());
-        }
-        if (null == driver.sockets())
-        {
-            return onThread();
-        }
-        final ConductorRunner runner = new OnThread(WaitPlan.CONTROL.resting(WaitPlan.REST_NS, WaitPlan.LULL_NS));
-        driver.threads().onEvent(runner::wake);
-        return runner;
+        return null == driver.client() ? onThread() : new InDriver(driver.client());
     }
 
     /** @param isConnecting whether the conductor has steps to take that nothing wakes it for. */
@@ -81,33 +77,33 @@ abstract class ConductorRunner
         }
     }
 
-    private static final class InCalls extends ConductorRunner
+    private static final class InDriver extends ConductorRunner
     {
-        private final DriverInvoker driver;
+        private final DriverClient client;
         private AgentInvoker invoker;
 
-        InCalls(final DriverInvoker driver)
+        InDriver(final DriverClient client)
         {
-            this.driver = driver;
+            this.client = client;
         }
 
         @Override
         void start(final Agent conductor, final BooleanSupplier isConnecting, final ErrorHandler errorHandler)
         {
             invoker = new AgentInvoker(errorHandler, null, conductor);
-            driver.attach(invoker);
+            client.attach(invoker);
         }
 
         @Override
         void wake()
         {
-            // The link that waits for it is being polled.
+            client.wake();
         }
 
         @Override
         void close()
         {
-            driver.detach(invoker);
+            client.detach(invoker);
         }
     }
 }

@@ -22,6 +22,12 @@ final class WindowMeter
         shift = Integer.numberOfTrailingZeros(termLength / EIGHTHS_PER_TERM);
     }
 
+    /** The window has no room for a frame, which is reported as 0 eighths. */
+    void onFull()
+    {
+        onEighths.accept(0);
+    }
+
     void onPosition(final long position)
     {
         final long count = (position >> shift) - eighths;

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  */
 final class Workload
 {
-    /** A durable position that stands still is written after 50 ms, and in any case after 1 s. */
+    /** A durable position that stands still is written within 250 ms, and in any case after 1 s. */
     private static final long MARKED_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(1100);
     private static final int MEMBER_SEED = 1;
     private static final long[] PAUSES_NS =

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 
 import static io.perigee.platform.idle.WaitPlan.BURST_NS;
 import static io.perigee.platform.idle.WaitPlan.NAP_NS;
+import static io.perigee.platform.idle.WaitPlan.REST_NS;
 import static io.perigee.platform.idle.WaitPlan.TICK_NS;
 
 /**
@@ -21,7 +22,7 @@ final class ConductorRest
     private static final int MAX_WAKING_BYTES = 48 * 1024;
     /** Less than a third of the window of a default term. */
     private static final int MAX_BULK_WAKING_BYTES = 160 * 1024;
-    /** Links in shared memory are busy if together they use so many eighths of a window in one long sleep. */
+    /** Links in shared memory wake the thread after so many eighths of a window, and are busy if that takes 10 ms. */
     static final int BUSY_EIGHTHS = 4;
 
     private final LongSupplier datagramBytes;
@@ -31,6 +32,7 @@ final class ConductorRest
     private final AtomicBoolean isHurried = new AtomicBoolean();
     private final AtomicBoolean hasBurst = new AtomicBoolean();
     private final AtomicBoolean hasSend = new AtomicBoolean();
+    private final AtomicBoolean hasFullLink = new AtomicBoolean();
     private final AtomicInteger usedEighths = new AtomicInteger();
     private volatile long wakingPosition = Long.MAX_VALUE;
     private volatile boolean isServing;
@@ -112,23 +114,36 @@ final class ConductorRest
         waiter.wake();
     }
 
-    /** A link in shared memory has carried so many further eighths of its window. Any thread. */
+    /** A link in shared memory has carried so many further eighths of its window; 0 if it is full. Any thread. */
     void onSharedMemory(final int eighths)
     {
-        if (usedEighths.addAndGet(eighths) >= BUSY_EIGHTHS)
+        if (0 == eighths && !hasFullLink.get())
+        {
+            // Its reader makes room without a signal.
+            hasFullLink.set(true);
+            waiter.wakeWithin(REST_NS);
+        }
+        else if (eighths > 0 && usedEighths.addAndGet(eighths) >= BUSY_EIGHTHS)
         {
             waiter.wakeWithin(TICK_NS);
         }
     }
 
-    /**
-     * Whether the links in shared memory have been busy. Call it before the conductor's step.
-     *
-     * @param isCountOver whether the count starts again even if they have not.
-     */
-    boolean takeBusy(final boolean isCountOver)
+    /** Whether a link in shared memory was full since the last time. */
+    boolean takeFullLink()
     {
-        return (isCountOver || usedEighths.get() >= BUSY_EIGHTHS) && usedEighths.getAndSet(0) >= BUSY_EIGHTHS;
+        return hasFullLink.getAndSet(false);
+    }
+
+    /**
+     * End the count of eighths if it has reached {@link #BUSY_EIGHTHS}. Call it before the conductor's step.
+     *
+     * @param isCountOver whether a lower count ends too.
+     * @return 0 if the count goes on.
+     */
+    int takeEighths(final boolean isCountOver)
+    {
+        return isCountOver || usedEighths.get() >= BUSY_EIGHTHS ? usedEighths.getAndSet(0) : 0;
     }
 
     /** Another thread has left the sockets. Any thread. */

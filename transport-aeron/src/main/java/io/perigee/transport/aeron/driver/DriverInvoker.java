@@ -20,8 +20,6 @@ public final class DriverInvoker implements Pacer
     private final AgentInvoker driver;
     private final DriverSockets sockets;
     private final NanoClock clock;
-    /** Null without one. */
-    private AgentInvoker client;
     private volatile long dueNs;
     private volatile boolean isClosed;
 
@@ -32,39 +30,6 @@ public final class DriverInvoker implements Pacer
         this.clock = clock;
         dueNs = clock.nanoTime();
         driver.start();
-    }
-
-    /** Run the conductor of an Aeron client, too, and close the one before it. */
-    public void attach(final AgentInvoker conductor)
-    {
-        awaitTurn();
-        try
-        {
-            if (null != client)
-            {
-                client.close();
-            }
-            conductor.start();
-            client = conductor;
-        }
-        finally
-        {
-            isInvoking.set(false);
-        }
-    }
-
-    /** Close the conductor of an Aeron client, after its current cycle. */
-    public void detach(final AgentInvoker conductor)
-    {
-        awaitTurn();
-        try
-        {
-            conductor.close();
-        }
-        finally
-        {
-            isInvoking.set(false);
-        }
     }
 
     @Override
@@ -133,7 +98,7 @@ public final class DriverInvoker implements Pacer
         try
         {
             dueNs = nowNs + INTERVAL_NS;
-            return isClosed ? 0 : driver.invoke() + (null == client ? 0 : client.invoke());
+            return isClosed ? 0 : driver.invoke();
         }
         finally
         {

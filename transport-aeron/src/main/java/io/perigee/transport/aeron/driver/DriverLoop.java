@@ -10,6 +10,7 @@ import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 import static io.perigee.platform.idle.WaitPlan.BURST_NS;
@@ -21,16 +22,17 @@ import static io.perigee.platform.idle.WaitPlan.QUIET_NS;
 import static io.perigee.platform.idle.WaitPlan.REST_NS;
 
 /**
- * The work and the sleep of the one thread of a shared media driver. It always runs Aeron's conductor, which maps
- * files. It also serves the sockets, unless another thread does: then it sleeps for most of the time.
+ * The work and the sleep of the one thread of a shared media driver. It always runs the conductors of the driver and
+ * of its {@link DriverClient}, which map files. It also serves the sockets, unless another thread does: then it sleeps
+ * for most of the time.
  */
 final class DriverLoop implements Agent, IdleStrategy
 {
     /** The first step of a client that connects in a lull waits for up to this time. */
     private static final WaitPlan ALONE = WaitPlan.every(2 * MAX_WAIT_NS);
     private static final WaitPlan HEARTBEATS = WaitPlan.every(MAX_WAIT_NS);
-    /** While messages need little of their windows. The first step of a client that connects waits that long. */
-    private static final WaitPlan CALM = WaitPlan.every(REST_NS);
+    /** While a full link waits for its reader, or while no other thread watches for commands. */
+    private static final WaitPlan WATCHFUL = WaitPlan.every(REST_NS);
     private static final WaitPlan PROBE = WaitPlan.every(TailProbes.DELAY_NS);
     /** After a loss, a command or many bytes, which have later steps. */
     private static final WaitPlan ALERT = WaitPlan.every(MIN_TICK_NS);
@@ -54,7 +56,7 @@ final class DriverLoop implements Agent, IdleStrategy
     /** Null if all steps of the conductor are whole ones. */
     private BusyPublications publications;
     private Lull lull = new Lull();
-    private Runnable onEvent = () -> {};
+    private IntSupplier client = () -> 0;
     private long cycleNs;
     private long alertNs;
     private long selectedNs;
@@ -71,6 +73,8 @@ final class DriverLoop implements Agent, IdleStrategy
     private boolean hasEvent;
     private boolean isHurried;
     private boolean hasBurst;
+    private boolean hasFullLink;
+    private boolean hasClientWork;
 
     /**
      * @param idling        of this thread while it serves the sockets.
@@ -102,10 +106,10 @@ final class DriverLoop implements Agent, IdleStrategy
         countedNs = lastVisitNs;
     }
 
-    /** Sleep longer in the lull of a broker. Each event ends it, and runs the action. */
-    DriverLoop following(final Lull brokerLull, final Runnable eventAction)
+    /** Sleep longer in the lull of a broker. Each event ends it. Step the client after the conductor. */
+    DriverLoop following(final Lull brokerLull, final IntSupplier clientStep)
     {
-        onEvent = eventAction;
+        client = clientStep;
         lull = brokerLull;
         lull.add(waiter);
         return this;
@@ -146,6 +150,7 @@ final class DriverLoop implements Agent, IdleStrategy
         observe(cycleNs);
         final int received = isServing ? sockets.tryReceive() : 0;
         final int conducted = conduct();
+        hasClientWork = client.getAsInt() > 0;
         // Also beside a serving thread, which may have written a frame and not come back.
         final int sent = Math.max(0, sockets.trySend());
         sentNs = sent > 0 ? clock.nanoTime() : sentNs;
@@ -179,7 +184,12 @@ final class DriverLoop implements Agent, IdleStrategy
         if (hasEvent)
         {
             lull.end();
-            onEvent.run();
+        }
+        if (hasClientWork)
+        {
+            // It preallocates a log buffer in many steps.
+            waiter.idle(1, WaitPlan.NAP);
+            return;
         }
 
         rest.begin(
@@ -222,7 +232,7 @@ final class DriverLoop implements Agent, IdleStrategy
         }
         else if (DriverIdling.FLOW_CONTROL == plan && isCalm() && sockets.hasLeft())
         {
-            waiter.idle(0, CALM, sockets);
+            waiter.idle(0, lull.isWatching() && !hasFullLink ? WaitPlan.LULL : WATCHFUL, sockets);
         }
         else if (0 == plan.pollNs())
         {
@@ -293,9 +303,11 @@ final class DriverLoop implements Agent, IdleStrategy
     {
         isHurried = rest.takeHurry();
         hasBurst = rest.takeBurst();
-        final boolean isCountOver = nowNs - countedNs >= REST_NS;
-        busyNs = rest.takeBusy(isCountOver) ? nowNs : busyNs;
-        countedNs = isCountOver || nowNs == busyNs ? nowNs : countedNs;
+        hasFullLink = rest.takeFullLink();
+        final long countNs = nowNs - countedNs;
+        final int eighths = rest.takeEighths(countNs >= REST_NS);
+        busyNs = eighths * REST_NS >= ConductorRest.BUSY_EIGHTHS * Math.max(REST_NS, countNs) ? nowNs : busyNs;
+        countedNs = eighths > 0 || countNs >= REST_NS ? nowNs : countedNs;
         final int visits = sockets.visits();
         if (visits != lastVisits || sockets.isAwaited())
         {

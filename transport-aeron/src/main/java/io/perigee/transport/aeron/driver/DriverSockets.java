@@ -158,7 +158,7 @@ public final class DriverSockets implements Sockets
         hasSleeper = false;
     }
 
-    /** A broker's link in shared memory has carried so many further eighths of its window. Any thread. */
+    /** A broker's link in shared memory has carried so many further eighths of its window; 0 if it is full. */
     public void onSharedMemory(final int eighths)
     {
         rest.onSharedMemory(eighths);

@@ -21,7 +21,6 @@ public final class DriverThreads
     private final Map<String, Thread> byName = new LinkedHashMap<>();
     private final Lull lull = new Lull();
     private final BooleanSupplier hasOtherWork;
-    private volatile Runnable eventHandler = () -> {};
 
     /** For the driver of a client. */
     public DriverThreads()
@@ -69,17 +68,6 @@ public final class DriverThreads
     public Lull lull()
     {
         return lull;
-    }
-
-    /** Set what a shared driver runs after each answer or notice for its clients. */
-    public void onEvent(final Runnable handler)
-    {
-        eventHandler = handler;
-    }
-
-    void reportEvent()
-    {
-        eventHandler.run();
     }
 
     /** Null for a client. */

@@ -164,8 +164,14 @@ public final class EmbeddedDriver implements AutoCloseable
         return paths;
     }
 
+    /** Null if the driver has dedicated threads. */
+    public DriverClient client()
+    {
+        return null == shared ? null : shared.client();
+    }
+
     /** Null if the driver has threads. */
-    public DriverInvoker invoker()
+    private DriverInvoker invoker()
     {
         return null == shared ? null : shared.invoker();
     }

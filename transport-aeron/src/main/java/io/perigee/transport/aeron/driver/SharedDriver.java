@@ -54,6 +54,7 @@ final class SharedDriver implements AutoCloseable
     private final LongSupplier datagramBytes;
     private final ReceiverWindows windows;
     private final ConductorRest rest;
+    private final DriverClient client;
     private Agent conductor;
     private Agent sender;
     private Agent receiver;
@@ -83,6 +84,7 @@ final class SharedDriver implements AutoCloseable
         selector = Kind.BROKER == kind || Kind.WAITING_CLIENT == kind ? new SocketSelector(Kind.BROKER == kind) : null;
         rest = new ConductorRest(
             datagramBytes, windows::shortestLength, driver.initialWindowLength(), new Waiter(WaitPlan.NAP));
+        client = new DriverClient(rest);
         this.hasOtherWork = null == hasOtherWork ? () -> false : hasOtherWork;
         driver.threadingMode(ThreadingMode.DEDICATED)
             .conductorThreadFactory(taking((agent) -> conductor = agent))
@@ -106,11 +108,12 @@ final class SharedDriver implements AutoCloseable
             Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
         final Agent control = null == resources ? conductor : new CompositeAgent(resources, conductor);
         final DriverLoop loop = new DriverLoop(control, sockets, rest, idling, datagramBytes,
-            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE)
-            .following(threads.lull(), threads::reportEvent);
+            CncPosition.ofAnswers(driver), windows::takeStatus, SystemNanoClock.INSTANCE)
+            .following(threads.lull(), client::invoke);
         if (Kind.BROKER == kind)
         {
             loop.preferring(new BusyPublications(conductor, SystemNanoClock.INSTANCE.nanoTime()));
+            threads.lull().watch(CncPosition.ofCommands(driver), rest::hurry);
         }
         if (Kind.INVOKED_CLIENT == kind)
         {
@@ -127,6 +130,11 @@ final class SharedDriver implements AutoCloseable
     DriverInvoker invoker()
     {
         return invoker;
+    }
+
+    DriverClient client()
+    {
+        return client;
     }
 
     Pacer newPacer(final NanoClock clock)

@@ -279,11 +279,36 @@ class DriverSocketsTest implements Blocker
     }
 
     @Test
+    void shouldEndALongSleepOnceForAFullLinkAndAfterHalfAWindow()
+    {
+        duringSleep = () -> List.of(0, 0, ConductorRest.BUSY_EIGHTHS - 1).forEach(sockets::onSharedMemory);
+        waiter.idle(0, WaitPlan.LULL);
+        assertEquals(1, wakeUps);
+        assertTrue(rest.takeFullLink());
+        assertEquals(0, rest.takeEighths(false));
+
+        duringSleep = () -> sockets.onSharedMemory(1);
+        waiter.idle(0, WaitPlan.LULL);
+        assertEquals(2, wakeUps);
+        assertFalse(rest.takeFullLink());
+        assertEquals(ConductorRest.BUSY_EIGHTHS, rest.takeEighths(false));
+    }
+
+    @Test
+    void shouldNotSleepWhileItsClientHasWork() throws Exception
+    {
+        loop.following(new Lull(), () -> 1);
+        duringSleep = () -> errors.add(new AssertionError("it has slept"));
+        loop.idle(loop.doWork());
+
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
     void shouldEndALullForAnEventButNotForTimersAndStayAlertInTheNextOne() throws Exception
     {
         final Lull lull = new Lull();
-        final List<Long> events = new ArrayList<>();
-        loop.following(lull, () -> events.add(eventPosition));
+        loop.following(lull, () -> 0);
         lull.begin();
         sockets.receive();
         conductor.waiting = 1;
@@ -292,7 +317,6 @@ class DriverSocketsTest implements Blocker
         eventPosition += 64;
         sleepNs();
         assertFalse(lull.isOn());
-        assertEquals(List.of(64L), events);
 
         lull.begin();
         assertEquals(2 * NAP_NS, sleepNs());

@@ -55,7 +55,7 @@ class BackgroundWakeStressTest
     void shouldLoseNoBurstInSharedMemory()
     {
         final ConductorRest rest = new ConductorRest(() -> 0, () -> 0, 0, waiter);
-        race(() -> seenCount + (rest.takeBusy(false) ? 1 : 0), (number) ->
+        race(() -> seenCount + (rest.takeEighths(false) > 0 ? 1 : 0), (number) ->
         {
             rest.onSharedMemory(1);
             rest.onSharedMemory(ConductorRest.BUSY_EIGHTHS - 1);
