@@ -20,6 +20,7 @@ import io.perigee.client.internal.lowlatency.subscribe.ReportingListener;
 import io.perigee.client.internal.lowlatency.transaction.DefaultTransactionPublisher;
 import io.perigee.client.internal.lowlatency.transaction.DefaultTransactionSession;
 import io.perigee.client.internal.shared.BorrowedTransport;
+import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.OwnTopicCreation;
@@ -31,17 +32,26 @@ import io.perigee.client.internal.shared.reply.ReplyInbox;
 import io.perigee.client.internal.shared.testing.ClientObserver;
 import io.perigee.client.internal.shared.thread.AdminAgent;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
+import io.perigee.client.internal.shared.warmup.ClientWarmUp;
+import io.perigee.client.internal.shared.warmup.OpenedKinds;
+import io.perigee.client.internal.shared.warmup.PolledTraffic;
+import io.perigee.client.internal.shared.warmup.WarmUpTime;
+import io.perigee.client.internal.shared.warmup.WarmUpTraffic;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ServiceNames;
 import io.perigee.transport.TransportException;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+
+import static io.perigee.protocol.access.SystemTopics.WARM_UP_PREFIX;
 
 /**
  * Opens publishers, subscribers and admins on one transport. They connect when they are polled.
@@ -63,10 +73,12 @@ public final class PerigeeClient implements AutoCloseable
      * that actually arrive.
      */
     private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
+    private static final long SCRATCH_KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final ClientContext context;
     private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
     private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
+    private final OpenedKinds opened = new OpenedKinds();
     private volatile boolean isClosed;
 
     private PerigeeClient(final ClientContext context)
@@ -396,6 +408,28 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
+     * Have the JVM compile the code of this client's publishers and subscribers, so that their first messages are as
+     * fast as later ones. Call it after opening them, from any thread. It blocks for less than 5 s, while scratch
+     * publishers and subscribers of the same kinds pass short messages through the topic {@code %WARM_UP%BROKER}. It
+     * calls no handler of the application, and changes none of its topics, offsets or counters.
+     *
+     * @return the outcome. A warm-up that fails or is interrupted logs one sentence, and throws nothing.
+     */
+    public WarmUpResult warmUp()
+    {
+        final PerigeeClient scratch = scratch();
+        return new ClientWarmUp(context).run(opened, admin(), scratch::admin, (brokers, time, traffics) ->
+            brokers.forEach((broker) -> openScratch(scratch, broker, time, traffics)));
+    }
+
+    /** Warm up with other traffic, at the brokers that this client uses. */
+    @Internal
+    public WarmUpResult warmUp(final ClientWarmUp.Opener opener)
+    {
+        return new ClientWarmUp(context).run(opened, admin(), scratch()::admin, opener);
+    }
+
+    /**
      * The counters of this client, for an application's own metrics. Each call returns the same object. Subscribers
      * measure their lag only after the first call.
      */
@@ -417,11 +451,8 @@ public final class PerigeeClient implements AutoCloseable
     @Internal
     public PerigeeClient auxiliary()
     {
-        return new PerigeeClient(new ClientContext().setAll(context).maxMessageLengthBytes(LONGEST_MESSAGE_BYTES)
-            .transport(new BorrowedTransport(context.transport(), () -> {})).datagrams(context.datagrams())
-            .nanoClock(context.nanoClock()).epochClock(context.epochClock()).random(context.random())
-            .idleStrategy(context.idleStrategy()).monitor(context.monitor()).set(ClientContext.LOGS_FAULTS, false)
-            .conclude());
+        return new PerigeeClient(borrowedContext().maxMessageLengthBytes(LONGEST_MESSAGE_BYTES)
+            .monitor(context.monitor()).set(ClientContext.LOGS_FAULTS, false).conclude());
     }
 
     /**
@@ -493,6 +524,40 @@ public final class PerigeeClient implements AutoCloseable
         }
     }
 
+    private ClientContext borrowedContext()
+    {
+        return new ClientContext().setAll(context)
+            .transport(new BorrowedTransport(context.transport(), () -> {})).datagrams(context.datagrams())
+            .nanoClock(context.nanoClock()).epochClock(context.epochClock()).random(context.random())
+            .idleStrategy(context.idleStrategy());
+    }
+
+    private void openScratch(
+        final PerigeeClient scratch, final String broker, final WarmUpTime time, final List<WarmUpTraffic> traffics)
+    {
+        final PolledTraffic traffic =
+            new PolledTraffic(broker, scratch::addSubscriber, time, scratch.context.monitor()::check);
+        traffics.add(traffic);
+        opened.publishers().forEach((isIdempotent) -> traffic.add(isIdempotent ?
+            scratch.addIdempotentPublisher(traffic.topic(), "", 0) : scratch.addPublisher(traffic.topic(), 0)));
+        opened.subscriptions(traffic).forEach(traffic::add);
+    }
+
+    /** A client with its own counters and no log, whose frequent keep-alives give the compilers that rare branch. */
+    private PerigeeClient scratch()
+    {
+        final PerigeeClient scratch = new PerigeeClient(borrowedContext().monitor(ClientMonitor.withoutLog())
+            .set(ClientContext.NAMESPACE, "").set(ClientContext.GAPS, GapPolicy.SKIP)
+            .maxInFlight(PolledTraffic.MAX_IN_FLIGHT).clientId(WARM_UP_PREFIX + ClientRuntime.current().processId())
+            .set(ClientContext.KEEP_ALIVE_INTERVAL, Math.min(context.keepAliveIntervalNs(), SCRATCH_KEEP_ALIVE_NS))
+            .conclude());
+        if (context.monitor().counters().isWatched())
+        {
+            scratch.counters();
+        }
+        return scratch;
+    }
+
     /**
      * Create a publisher whose error logging is still switched off. The caller either switches it on, or wraps the
      * publisher in another object that reports the errors itself.
@@ -500,6 +565,7 @@ public final class PerigeeClient implements AutoCloseable
     private DefaultPublisher newPublisher(
         final String topic, final String brokerName, final int queueId, final boolean isIdempotent)
     {
+        opened.onPublisher(topic, brokerName, isIdempotent);
         return new DefaultPublisher(
             context, topic.isEmpty() ? "" : NameChecks.checkTopic(topic), brokerName, queueId, isIdempotent);
     }
@@ -512,6 +578,7 @@ public final class PerigeeClient implements AutoCloseable
 
     private PolledSubscriber newSubscriber(final Subscription subscription, final FaultReporter reporter)
     {
+        opened.onSubscriber(subscription);
         final Subscription reported = ReportingListener.wrap(subscription, reporter);
         final PolledSubscriber subscriber = subscription.isInLogOrder() ?
             new LogSubscriber(context, reported) : new QueueSubscriber(context, reported);

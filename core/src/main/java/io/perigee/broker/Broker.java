@@ -101,6 +101,7 @@ public final class Broker implements AutoCloseable
     private final AuditReporter audit;
     private BrokerRole role;
     private RecordWriter writer;
+    private Ingress ingress;
     private Dispatcher dispatcher;
     private LastValueFeed lastValues;
     private Checkpointer checkpointer;
@@ -311,6 +312,15 @@ public final class Broker implements AutoCloseable
         return ctx.positions().dispatch().get();
     }
 
+    /**
+     * Changes while messages of applications wait for this process. A slave counts the records that it copies, because
+     * its master may wait for it. A follower in a Raft group counts none: the other members can form the majority.
+     */
+    public long trafficCount()
+    {
+        return role.canLead() ? ingress.sendCount() : dispatcher.messageCount();
+    }
+
     /** Stop the agents, close the sessions, force the log, and release the data directory. Idempotent. */
     @Override
     public void close()
@@ -464,7 +474,7 @@ public final class Broker implements AutoCloseable
         monitor = new BrokerMonitor(ctx, role, tables, features, commitLog, space);
         final ReplyPool replyPool = new ReplyPool();
         final DeferredReporter<String> stalledClients = new DeferredReporter<>(ctx.counters().slowClients());
-        final Ingress ingress = new Ingress(ctx, requestAcceptor, ring,
+        ingress = new Ingress(ctx, requestAcceptor, ring,
             new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer),
             replyPool, stalledClients);
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());

@@ -327,6 +327,10 @@ public final class BrokerMonitor
     {
         for (final Topic topic : tables.topics.all())
         {
+            if (topic.name().startsWith(SystemTopics.WARM_UP_PREFIX))
+            {
+                continue;
+            }
             long sum = 0;
             for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
             {

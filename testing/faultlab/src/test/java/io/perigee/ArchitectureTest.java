@@ -167,7 +167,8 @@ abstract class ArchitectureTest
             .resideInAnyPackage(
                 "io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..", "io.perigee.transport..",
                 "io.perigee.protocol..", "io.perigee.platform..", "io.perigee.journal.record..", "io.perigee.settings",
-                "org.agrona..", "java..", "net.jpountz..", "com.github.luben.zstd", "io.opentracing..")
+                "org.agrona..", "java..", "javax.management", "net.jpountz..", "com.github.luben.zstd",
+                "io.opentracing..")
             .because("a client does not depend on the broker or the files of the journal"));
     }
 

@@ -52,7 +52,7 @@ final class ProductionCode
         "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
         "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
         "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap",
-        "lowlatency.admin.KeyMoveCheck"))
+        "lowlatency.admin.KeyMoveCheck", "shared.warmup.PolledTraffic", "shared.warmup.WarmUpTime"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */

@@ -24,6 +24,7 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageId;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.remoting.protocol.ResponseCode;
 import io.perigee.settings.Setting;
 
@@ -281,8 +282,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         {
             // The context must not refer to this object: producers of other applications may share the client.
             final Path credentials = getCredentials();
-            final ClientContext context = settings.apply(new ClientContext()
-                .credentials(credentials).transportLauncher(() -> SharedTransport.lease(credentials)));
+            final boolean isScratch = SystemTopics.WARM_UP_PREFIX.equals(getClientIP());
+            final ClientContext context = settings.apply(new ClientContext().credentials(credentials)
+                .transportLauncher(() -> SharedTransport.lease(credentials).isScratch(isScratch)));
             context.set(ClientContext.NAMESPACE, checkedNamespace().name()).set(ClientContext.LOGS_FAULTS, false);
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())

@@ -3,6 +3,7 @@ package io.perigee.client.consumer;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Validators;
+import io.perigee.client.WarmUpResult;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.classic.consumer.ConsumerWatches;
 import io.perigee.client.internal.classic.consumer.QueueChangeMonitor;
@@ -10,6 +11,7 @@ import io.perigee.client.internal.classic.consumer.RunningConsumer;
 import io.perigee.client.internal.classic.consumer.SubscriptionExpression;
 import io.perigee.client.internal.classic.consumer.dispatch.PollDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.classic.warmup.ClassicTraffic;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 
@@ -108,6 +110,17 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
             closeTrace();
             consumer.close();
         }
+    }
+
+    /**
+     * Have the JVM compile the code of this consumer before its first message, as {@link PerigeeClient#warmUp()} does.
+     * That includes the code of producers. It calls no hook of the application.
+     *
+     * @throws IllegalStateException if it is not running.
+     */
+    public WarmUpResult warmUp()
+    {
+        return client().warmUp(ClassicTraffic.like(this));
     }
 
     @Override

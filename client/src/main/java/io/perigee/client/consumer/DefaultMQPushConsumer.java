@@ -2,6 +2,7 @@ package io.perigee.client.consumer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
+import io.perigee.client.WarmUpResult;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
@@ -19,6 +20,7 @@ import io.perigee.client.internal.classic.consumer.dispatch.ConsumeThreads;
 import io.perigee.client.internal.classic.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.OrderlyDispatcher;
 import io.perigee.client.internal.classic.consumer.dispatch.StepCall;
+import io.perigee.client.internal.classic.warmup.ClassicTraffic;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -179,6 +181,17 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 consumer.close();
             }
         }
+    }
+
+    /**
+     * Have the JVM compile the code of this consumer before its first message, as {@link PerigeeClient#warmUp()} does.
+     * That includes the code of producers. It calls no hook or listener of the application.
+     *
+     * @throws MQClientException if it is not running.
+     */
+    public WarmUpResult warmUp() throws MQClientException
+    {
+        return client().warmUp(ClassicTraffic.like(this));
     }
 
     @Override

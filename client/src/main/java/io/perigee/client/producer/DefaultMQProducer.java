@@ -2,6 +2,7 @@ package io.perigee.client.producer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
+import io.perigee.client.WarmUpResult;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.exception.RequestTimeoutException;
@@ -13,6 +14,7 @@ import io.perigee.client.internal.classic.producer.ClientInstance;
 import io.perigee.client.internal.classic.producer.Destination;
 import io.perigee.client.internal.classic.producer.MessageSender;
 import io.perigee.client.internal.classic.producer.RequestSender;
+import io.perigee.client.internal.classic.warmup.ClassicTraffic;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageBatch;
 import io.perigee.common.message.MessageQueue;
@@ -126,6 +128,17 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
             isShutDown = true;
             running.close();
         }
+    }
+
+    /**
+     * Have the JVM compile the code of this producer before its first message, as {@link PerigeeClient#warmUp()} does.
+     * It calls no hook or callback of the application.
+     *
+     * @throws MQClientException if it is not running.
+     */
+    public WarmUpResult warmUp() throws MQClientException
+    {
+        return client().warmUp(ClassicTraffic.like(this));
     }
 
     /**

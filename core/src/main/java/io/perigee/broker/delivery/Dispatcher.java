@@ -146,7 +146,7 @@ public final class Dispatcher implements Duty
     }
 
     /** The messages that were dispatched since the start. A record without messages counts as one. Any agent. */
-    long messageCount()
+    public long messageCount()
     {
         return messageCount.getAcquire();
     }

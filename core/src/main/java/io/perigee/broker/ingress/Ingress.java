@@ -33,6 +33,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 
 import static io.perigee.broker.config.BrokerContext.MAX_IN_FLIGHT;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -77,6 +78,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private final NanoClock clock;
     private final LatencyTracer tracer;
     private final int traceInterval;
+    private final AtomicLong sendCount = new AtomicLong();
     private final TraceSampler sampler = new TraceSampler();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final TraceDecoder trace = new TraceDecoder();
@@ -176,6 +178,12 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         return new ClientSession(link);
     }
 
+    /** Counts the sends and runs of sends, without those of a client's warm-up. Any thread. */
+    public long sendCount()
+    {
+        return sendCount.getOpaque();
+    }
+
     @Override
     public FrameAction onFrame(final Link link, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -232,7 +240,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         if (TraceDecoder.TEMPLATE_ID == templateId)
         {
             // A Trace frame has waited for room in the ring as long as the message that follows it.
-            if (session.isTraced)
+            if (session.isTraced && !session.isScratch)
             {
                 tracer.onReceived(trace.wrapAndApplyHeader(buffer, offset, header).sentNs());
             }
@@ -372,9 +380,10 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     {
         if (event.isSend() && !event.isRepeated)
         {
-            event.isSampled = isNextSampled();
+            event.isSampled = isNextSampled() && !session.isScratch;
             event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
             isSampleDue = false;
+            sendCount.setOpaque(sendCount.getPlain() + (session.isScratch ? 0 : 1));
         }
         session.claimed++;
         if (null == runs.session())

@@ -63,6 +63,8 @@ public abstract class Session
     long timeoutNs;
     /** Whether both sides exchange Trace frames. */
     public boolean isTraced;
+    /** Whether the client sends the scratch messages of a warm-up, which the latency metrics leave out. */
+    public boolean isScratch;
     /** Whether the client gets a StaleNotice. */
     boolean takesStaleNotices;
 

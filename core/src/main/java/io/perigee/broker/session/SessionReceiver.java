@@ -9,6 +9,7 @@ import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.ShortSendDecoder;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -300,6 +301,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         {
             connectDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
             session.info = ConnectInfo.of(session, connectDecoder, ctx.epochClock().time());
+            session.isScratch = session.info.client().id().startsWith(SystemTopics.WARM_UP_PREFIX);
             session.activity.sampledNs = nowNs;
             listed.add(session);
         }

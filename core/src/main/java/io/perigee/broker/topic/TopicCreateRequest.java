@@ -10,6 +10,7 @@ import io.perigee.protocol.access.SystemTopics;
 import org.agrona.DirectBuffer;
 
 import static io.perigee.broker.config.BrokerContext.AUTO_CREATE_QUEUES;
+import static io.perigee.broker.config.BrokerContext.NAME;
 
 /** Creates a topic. Without a number of queues it is the first use of the topic, which may create it. */
 final class TopicCreateRequest extends TopicRequest
@@ -56,8 +57,10 @@ final class TopicCreateRequest extends TopicRequest
     boolean serve()
     {
         final boolean isAutomatic = RequestKind.TOPIC_USE == kind;
-        final int queueCount =
-            isAutomatic ? Math.min(maxAutoQueues, coordinator.ctx.get(AUTO_CREATE_QUEUES)) : requestedCount;
+        // The topic of a warm-up belongs to one broker.
+        final int autoQueues =
+            name.startsWith(SystemTopics.WARM_UP_PREFIX) ? 0 : coordinator.ctx.get(AUTO_CREATE_QUEUES);
+        final int queueCount = isAutomatic ? Math.min(maxAutoQueues, autoQueues) : requestedCount;
         if (!Names.isTopic(name))
         {
             return finish(ErrorCode.TOPIC_NAME_INVALID);
@@ -88,6 +91,8 @@ final class TopicCreateRequest extends TopicRequest
     /** Whether it is a topic that clients create for themselves. */
     private boolean isOfClients()
     {
-        return 1 == requestedCount && (SystemTopics.REPLY.equals(name) || SystemTopics.TRACE.equals(name));
+        return 1 == requestedCount && (SystemTopics.REPLY.equals(name) || SystemTopics.TRACE.equals(name)) ||
+            SystemTopics.WARM_UP_QUEUES == requestedCount &&
+            SystemTopics.warmUp(coordinator.ctx.get(NAME)).equals(name);
     }
 }

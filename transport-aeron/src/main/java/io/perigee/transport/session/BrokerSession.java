@@ -42,6 +42,7 @@ public final class BrokerSession
     private static final int CLAIM_ATTEMPTS = 3;
     /** A poll is late after this part of the timeout. */
     private static final int LATE_POLL_DIVISOR = 8;
+    private static final long MIN_LATE_NS = 1_000_000;
     /** Further timeouts that a session waits while its shared link carries the frames of others. */
     private static final int QUEUED_TIMEOUTS = 3;
     private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
@@ -163,9 +164,10 @@ public final class BrokerSession
         pollTimeNs = nowNs;
         final long before = nextInSequence;
         keepAlives = 0;
-        if (pauseNs >= handshake.timeoutNs() / LATE_POLL_DIVISOR)
+        // Short pauses count too, so that compiled code has met this branch before the first long one.
+        if (pauseNs >= MIN_LATE_NS)
         {
-            onLatePoll();
+            onPause();
         }
         int workCount = link.poll(onFrame, frameLimit) - keepAlives;
         if (null == endCode)
@@ -549,8 +551,13 @@ public final class BrokerSession
     }
 
     /** The handlers of this poll may be slow too, and the usual keep-alive only follows them. */
-    private void onLatePoll()
+    private void onPause()
     {
+        if (pauseNs < handshake.timeoutNs() / LATE_POLL_DIVISOR)
+        {
+            return;
+        }
+
         wasLate |= State.OPEN == state && pauseNs >= handshake.timeoutNs() / 2;
         // A failed write would end the session before its last frames are read.
         if (!options.isReplica() && !isHeld && pauseNs < handshake.timeoutNs() && link.isConnected())

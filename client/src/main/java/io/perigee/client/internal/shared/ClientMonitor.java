@@ -51,6 +51,15 @@ public final class ClientMonitor
     private volatile boolean isClosed;
     /** Null except between the close and the release. */
     private Runnable release;
+    private boolean hasLog = true;
+
+    /** A monitor that drops its lines. */
+    public static ClientMonitor withoutLog()
+    {
+        final ClientMonitor monitor = new ClientMonitor();
+        monitor.hasLog = false;
+        return monitor;
+    }
 
     /**
      * One thread calls this every {@link #CHECK_INTERVAL_NS}. Durations are counted in checks, so that a pause of the
@@ -204,7 +213,7 @@ public final class ClientMonitor
     /** Queue a line for the next check. A closed client has no checks, and writes it at once. */
     void log(final String text, final Throwable stack)
     {
-        if (!lines.offer(new Line(text, stack)))
+        if (hasLog && !lines.offer(new Line(text, stack)))
         {
             droppedLines.incrementAndGet();
         }

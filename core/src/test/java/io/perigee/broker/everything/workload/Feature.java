@@ -100,6 +100,7 @@ public enum Feature
     VALUE_SEARCH((world) -> List.of(new ValueSearching(world), new ValuePublishing(world))),
     LISTINGS(Listing::withPublishers),
     BROKER_LISTS((world) -> List.of(new Surveying(world))),
+    WARM_UP((world) -> List.of(new WarmingUp(world))),
     PACKING((world) ->
     {
         world.checker.sends.areAlike = true;
@@ -119,12 +120,12 @@ public enum Feature
         this.factory = factory;
     }
 
-    /** The share of the seeds that draw it. The loads of the log streams make a run several times longer. */
+    /** The share of the seeds that draw it. The loads of the log streams and of a warm-up make a run longer. */
     public double share()
     {
         return switch (this)
         {
-            case LATE_STREAM, PROCESS_STREAM, CLASSIC_STREAM, SHARED_STREAM -> 0.05;
+            case LATE_STREAM, PROCESS_STREAM, CLASSIC_STREAM, SHARED_STREAM, WARM_UP -> 0.05;
             default -> 0.14;
         };
     }

@@ -15,6 +15,7 @@ import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -178,6 +179,10 @@ public final class LogObserver
         {
             // A timer that has overtaken a damaged one is moved with its recall until the cursor passes both.
             checker.note(() -> log.broker + " commits the copy of a delivered timer @" + position);
+        }
+        else if (String.valueOf(log.topicName(record.topicId())).startsWith(SystemTopics.WARM_UP_PREFIX))
+        {
+            checker.note(() -> log.broker + " commits a scratch message @" + position);
         }
         else if (Stored.WAITING == offset || !log.isTapped(record, position))
         {

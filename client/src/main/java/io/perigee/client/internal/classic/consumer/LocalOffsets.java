@@ -9,6 +9,7 @@ import io.perigee.client.internal.shared.testing.ClientObserver;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.CloseHelper;
 
 import java.io.FileOutputStream;
@@ -56,6 +57,14 @@ final class LocalOffsets implements AutoCloseable
     private String stored = "";
     private volatile boolean isChanged;
 
+    /** Without a file. */
+    private LocalOffsets(final String group)
+    {
+        this.group = group;
+        file = null;
+        lock = null;
+    }
+
     private LocalOffsets(final String group, final Path directory, final FileChannel lock) throws MQClientException
     {
         this.group = group;
@@ -74,6 +83,11 @@ final class LocalOffsets implements AutoCloseable
     static synchronized LocalOffsets open(final ClientContext context, final String clientId, final String group)
         throws MQClientException
     {
+        if (SystemTopics.WARM_UP_PREFIX.equals(group))
+        {
+            return new LocalOffsets(group);
+        }
+
         final String root = ClientObserver.ALL.stream().map((observer) -> observer.directory(context))
             .filter(Objects::nonNull).findFirst().map(Path::toString).orElse(System.getProperty(
             OFFSETS_DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString()));
@@ -159,7 +173,7 @@ final class LocalOffsets implements AutoCloseable
     {
         isChanged = false;
         final String text = encode(rows);
-        if (text.equals(stored) || !lock.isOpen())
+        if (text.equals(stored) || !isLocked())
         {
             return;
         }
@@ -186,9 +200,14 @@ final class LocalOffsets implements AutoCloseable
         unlock();
     }
 
+    private boolean isLocked()
+    {
+        return null != lock && lock.isOpen();
+    }
+
     private synchronized void unlock()
     {
-        if (lock.isOpen())
+        if (isLocked())
         {
             CloseHelper.quietClose(lock);
             LOCKED.remove(file.getParent());

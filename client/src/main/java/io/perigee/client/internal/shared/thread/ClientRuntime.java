@@ -1,8 +1,9 @@
 package io.perigee.client.internal.shared.thread;
 
-import io.perigee.client.internal.shared.SharedTable.Opener;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
+import io.perigee.client.internal.shared.SharedTable.Opener;
+import io.perigee.platform.host.CompilerWatch;
 import io.perigee.platform.idle.Waiter;
 import org.agrona.concurrent.NanoClock;
 
@@ -84,6 +85,12 @@ public interface ClientRuntime
 
     /** Returns the future once the caller may block on it: when it is done, or other threads will complete it. */
     <F extends Future<?>> F awaitable(F future);
+
+    /** Called before a warm-up. Returns null if that gains nothing, so that one round of it is enough. */
+    default CompilerWatch prepareCompilers()
+    {
+        return null;
+    }
 
     /** A client has set a timer, which virtual time must not skip. */
     default void onTimer(final NanoClock clock, final long delayNs)

@@ -155,6 +155,7 @@ public final class SharedTransport
         private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
         private final AtomicInteger streamReaders = new AtomicInteger();
         private volatile ClientLink[] links = {};
+        private boolean isScratch;
         private boolean isClosed;
 
         @Override
@@ -166,8 +167,15 @@ public final class SharedTransport
         @Override
         public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
         {
-            bulkLease.compareAndSet(null, this);
-            return this == bulkLease.get() ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+            final boolean isGranted = isScratch || bulkLease.compareAndSet(null, this) || this == bulkLease.get();
+            return isGranted ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+        }
+
+        /** A client of a warm-up gets links for bulk too, and leaves that right to the application's first client. */
+        public Lease isScratch(final boolean isOfWarmUp)
+        {
+            isScratch = isOfWarmUp;
+            return this;
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.client.internal.shared.SharedTable;
 import io.perigee.client.internal.shared.SharedTable.Opener;
+import io.perigee.platform.host.CompilerWatch;
 import io.perigee.platform.host.CpuBudget;
 import io.perigee.platform.idle.WaitPlan;
 import io.perigee.platform.idle.Waiter;
@@ -51,6 +52,13 @@ final class SystemRuntime implements ClientRuntime
                 "client of a simulated cluster: start it in the thread of the test (WRONG_THREAD)");
         }
         context.aeronLauncher(SharedTransport::launch).conclude();
+    }
+
+    @Override
+    public CompilerWatch prepareCompilers()
+    {
+        CompilerDirectives.addOnce();
+        return new CompilerWatch();
     }
 
     @Override

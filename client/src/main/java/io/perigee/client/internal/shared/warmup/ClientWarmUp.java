@@ -1,0 +1,151 @@
+package io.perigee.client.internal.shared.warmup;
+
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.WarmUpResult;
+import io.perigee.client.internal.shared.CallGuard;
+import io.perigee.client.internal.shared.thread.ClientRuntime;
+import io.perigee.platform.host.CompilerWatch;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
+import org.agrona.CloseHelper;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * One warm-up of a client, in the calling thread:
+ * <ol>
+ * <li>Choose the brokers, and create the scratch topic there.</li>
+ * <li>Run rounds of traffic until the compilers are quiet, or a limit is reached.</li>
+ * <li>Close the traffic. A failure is logged and returned, and never thrown.</li>
+ * </ol>
+ * It never calls the application's publishers or subscribers, which may belong to other threads. So it ends before the
+ * sessions of those that wait for the calling thread expire.
+ */
+public final class ClientWarmUp
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** Seven eighths of the default session timeout, which leaves time for a late keep-alive and for the close. */
+    private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(4_375);
+    /** The optimizing compiler takes a method after 5,000 calls. */
+    private static final int MIN_ROUNDS = 48;
+    /** No round starts after so many messages, which stay in the broker's log. */
+    private static final long MAX_MESSAGES = 150_000;
+
+    private final List<WarmUpTraffic> traffics = new ArrayList<>();
+    private final ClientContext context;
+    private final WarmUpTime time;
+    /** Why a part was skipped; empty if none was. */
+    private String reason = "";
+
+    /** Opens the traffic of a warm-up. */
+    public interface Opener
+    {
+        /** Add traffic for these brokers to the list, which the warm-up closes. */
+        void open(List<String> brokers, WarmUpTime time, List<WarmUpTraffic> traffics);
+    }
+
+    /** @param context of the application's client. */
+    public ClientWarmUp(final ClientContext context)
+    {
+        this.context = context;
+        time = new WarmUpTime(
+            context.nanoClock(), Math.min(MAX_NS, context.sessionTimeoutNs() / 8 * 7), context.monitor()::isClosed);
+    }
+
+    /**
+     * @param ownAdmin      of the application's client, which finds its topics in their namespace.
+     * @param scratchAdmins open an admin for a broker's name, without a namespace.
+     */
+    public WarmUpResult run(
+        final OpenedKinds kinds, final Admin ownAdmin, final Function<String, Admin> scratchAdmins, final Opener opener)
+    {
+        // The guard keeps a close of the client from releasing the transport under the traffic.
+        final CallGuard guard = new CallGuard(context.monitor());
+        final long outer = guard.enter();
+        try (ownAdmin)
+        {
+            final CompilerWatch compilers = ClientRuntime.current().prepareCompilers();
+            final List<String> known = kinds.brokers(ownAdmin, context.transport()::mayShareClock, time);
+            if (known.isEmpty())
+            {
+                throw new PerigeeException(ErrorCode.NO_BROKER, "");
+            }
+            final List<String> brokers = known.stream()
+                .filter((broker) -> tryCreateTopic(scratchAdmins, broker, known.size())).toList();
+            if (!brokers.isEmpty())
+            {
+                opener.open(brokers, time, traffics);
+                runRounds(compilers);
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            reason = ex instanceof PerigeeException failure ? failure.describe() : String.valueOf(ex.getMessage());
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(traffics);
+            guard.close();
+            guard.leave(outer);
+        }
+
+        return result();
+    }
+
+    /** A broker that does not answer leaves time for the other one. */
+    private boolean tryCreateTopic(final Function<String, Admin> admins, final String broker, final int brokerCount)
+    {
+        try (Admin admin = admins.apply(broker))
+        {
+            admin.timeout(time.remaining().dividedBy(1 == brokerCount ? 1 : 2L * brokerCount))
+                .createTopic(SystemTopics.warmUp(broker), SystemTopics.WARM_UP_QUEUES);
+            return true;
+        }
+        catch (final PerigeeException ex)
+        {
+            reason = ErrorCode.TOPIC_EXISTS == ex.code() ? reason : ex.describe();
+            return ErrorCode.TOPIC_EXISTS == ex.code();
+        }
+    }
+
+    /** @param compilers null in a simulation. */
+    private void runRounds(final CompilerWatch compilers)
+    {
+        final int minRounds = null == compilers ? traffics.size() : MIN_ROUNDS;
+        int count = 0;
+        while (storedCount() < MAX_MESSAGES && !time.isOver() &&
+            (null != compilers && compilers.areBusy() || count < minRounds))
+        {
+            traffics.get(count % traffics.size()).round(count / traffics.size());
+            count++;
+        }
+        if (count < minRounds)
+        {
+            reason = "only " + storedCount() + " messages have passed in " + time.elapsed().toMillis() +
+                " ms. Check the broker's disk, the network and the load of this machine.";
+        }
+    }
+
+    private long storedCount()
+    {
+        return traffics.stream().mapToLong(WarmUpTraffic::storedCount).sum();
+    }
+
+    private WarmUpResult result()
+    {
+        final String cause = time.isCancelled() ? "it was interrupted, or its client was closed." : reason;
+        final String skipped = cause.isEmpty() ? "" :
+            "The warm-up " + (0 == storedCount() ? "has not run" : "is incomplete") +
+            ", so the first messages are slower: " + cause;
+        if (!skipped.isEmpty())
+        {
+            LOGGER.log(System.Logger.Level.WARNING, skipped);
+        }
+        return new WarmUpResult(storedCount(), time.elapsed(), skipped);
+    }
+}

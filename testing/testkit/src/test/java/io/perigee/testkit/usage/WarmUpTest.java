@@ -1,0 +1,203 @@
+package io.perigee.testkit.usage;
+
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Publisher;
+import io.perigee.client.StageLatency;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.WarmUpResult;
+import io.perigee.client.consumer.DefaultLitePullConsumer;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.UserRules;
+import io.perigee.testkit.PerigeeSimulation;
+import io.perigee.testkit.SimulatedCluster;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A client's warm-up leaves no trace in what the application owns, and says why it has not run. */
+class WarmUpTest
+{
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final UnsafeBuffer BODY = new UnsafeBuffer(new byte[8]);
+
+    private final List<Object> calls = new ArrayList<>();
+
+    @PerigeeSimulation(topics = "orders:2", seeds = 3)
+    void shouldCallNoHandlerAndChangeNoTopicGroupOrMetric(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            final Publisher publisher = client.addIdempotentPublisher("orders", "", 0)
+                .ackHandler((sequence, count, status, queueId, offset, position, length) -> calls.add(offset));
+            final Subscriber subscriber = client.addSubscriber(new Subscription().topic("orders").group("billing"));
+            client.addSubscriber(new Subscription().topic("orders").keys("a.>"));
+            client.addSubscriber(new Subscription().topic("orders").inLogOrder());
+            publisher.awaitConnected(TIMEOUT);
+            subscriber.awaitConnected(TIMEOUT);
+
+            assertComplete(client.warmUp());
+
+            assertEquals(List.of(), calls);
+            assertEquals(List.of("billing"), admin.listGroups().stream().map(Admin.Group::name).toList());
+            assertEquals(0, admin.stageLatencies().stream().mapToLong(StageLatency::count).sum());
+            cluster.poll(client, () -> publisher.poll() + subscriber.poll((it) -> calls.add(it.queueOffset()), 10));
+            cluster.await(() -> publisher.offer(BODY, 0, 8) > 0);
+            cluster.await(() -> 2 == calls.size());
+            assertEquals(List.of(0L, 0L), calls);
+            assertEquals(List.of(0L, 0L), List.of(client.counters().backPressured(), client.counters().reconnects()));
+        }
+    }
+
+    @PerigeeSimulation(brokers = 3, replicas = 1)
+    void shouldUseOnlyABrokerOfTheApplication(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin any = client.admin())
+        {
+            final String broker = any.brokers().getLast().name();
+            try (Admin admin = client.admin(broker))
+            {
+                admin.createTopic("orders", 1);
+            }
+            client.addPublisher("orders", 0).awaitConnected(TIMEOUT);
+            client.addSubscriber(new Subscription().topic("missing"));
+            // The route of a new topic is incomplete at first.
+            cluster.advance(Duration.ofSeconds(3));
+
+            assertComplete(client.warmUp());
+            assertComplete(client.warmUp());
+
+            any.brokers().forEach((each) ->
+            {
+                try (Admin admin = client.admin(each.name()))
+                {
+                    admin.listTopics().stream().map(TopicInfo::name).sorted().forEach(calls::add);
+                }
+            });
+            assertEquals(List.of("%WARM_UP%" + broker, "orders"), calls);
+        }
+    }
+
+    @PerigeeSimulation(brokers = 2, replicas = 1)
+    void shouldEndInTimeAlthoughManyRoutesLackABroker(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin any = client.admin())
+        {
+            final String away = any.brokers().getFirst().name();
+            for (int i = 0; i < 20; i++)
+            {
+                client.addSubscriber(new Subscription().topic("missing-" + i));
+            }
+            cluster.kill(cluster.leader(away));
+
+            final WarmUpResult result = client.warmUp();
+
+            assertTrue(result.duration().compareTo(Duration.ofSeconds(5)) < 0, result::toString);
+            assertTrue(result.messageCount() > 0 || result.skipped().contains(away), result::toString);
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:2", replicas = 1)
+    void shouldWarmUpEachClassicClientBesideRealMessages(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Admin admin = client.admin())
+        {
+            final DefaultMQPushConsumer consumer = shop.consume((message) -> calls.add(Shop.text(message)));
+            final DefaultLitePullConsumer puller = new DefaultLitePullConsumer("audit");
+            puller.setNamesrvAddr(cluster.nameServer());
+            puller.setNamespaceV2("test");
+            puller.start();
+            shop.send("first");
+
+            assertComplete(shop.producer.warmUp());
+            assertComplete(consumer.warmUp());
+            assertComplete(puller.warmUp());
+
+            puller.shutdown();
+            shop.send("second");
+            cluster.await(() -> calls.size() >= 2);
+            assertEquals(List.of("first", "second"), calls);
+            assertEquals(List.of("billing"), admin.listGroups().stream().map(Admin.Group::name).toList());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldNeedRightsOnlyToTheScratchTopic(final SimulatedCluster cluster)
+    {
+        grant(cluster, "orders");
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().credentials(Path.of("risk.pem"))))
+        {
+            assertSkipped(client.warmUp(), "%WARM_UP%");
+            assertEquals(0, client.counters().refusals());
+
+            grant(cluster, "%WARM_UP%*");
+            assertComplete(client.warmUp());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldEndInTimeWithoutABroker(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            cluster.kill(cluster.leader());
+            assertSkipped(client.warmUp(), "(PG-");
+            assertSkipped(shop.producer.warmUp(), "(PG-");
+
+            cluster.kill(cluster.nameServerNode());
+            assertSkipped(client.warmUp(), "(PG-");
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldEndAtAnInterruptAndAfterAClose(final SimulatedCluster cluster)
+    {
+        final PerigeeClient client = PerigeeClient.connect(new ClientContext());
+        Thread.currentThread().interrupt();
+        final WarmUpResult interrupted = client.warmUp();
+        assertTrue(Thread.interrupted());
+        assertSkipped(interrupted, "interrupted");
+
+        client.close();
+        assertSkipped(client.warmUp(), "closed");
+    }
+
+    private static void grant(final SimulatedCluster cluster, final String topic)
+    {
+        cluster.applyPolicy(new Policy(
+            Map.of("risk", new UserRules(List.of(topic), List.of(topic), List.of(), List.of(), false, Quotas.NONE)),
+            Quotas.NONE, Set.of()));
+    }
+
+    private static void assertComplete(final WarmUpResult result)
+    {
+        assertEquals("", result.skipped());
+        assertTrue(result.messageCount() >= 128, result::toString);
+    }
+
+    private static void assertSkipped(final WarmUpResult result, final String reason)
+    {
+        assertFalse(result.isComplete());
+        assertEquals(0, result.messageCount());
+        assertTrue(result.skipped().startsWith("The warm-up has not run"), result::toString);
+        assertTrue(result.skipped().contains(reason), result::toString);
+        assertTrue(result.duration().compareTo(Duration.ofSeconds(5)) < 0, result::toString);
+    }
+}
