@@ -61,7 +61,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
         "Cores for the hot threads of the broker and its clients, which all other threads keep off: off, auto or a " +
         "list such as 2-3. Overrides perigee.cores.").orElse(PlacementSettings.CORES);
     public static final Setting<Long> WARM_UP = duration(
-        "perigee.broker.warm.up", "10s", "0", "600s",
+        "perigee.broker.warm.up", "14s", "0", "600s",
         "Longest time that 'perigee broker' runs scratch messages before it reports ready; 0 for none, as in dev.");
     public static final Setting<String> CREDENTIALS = optionalPath(
         "perigee.security.credentials", "The server's file from 'access issue'. It is reread when it changes.");

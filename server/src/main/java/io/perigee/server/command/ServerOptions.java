@@ -244,7 +244,8 @@ final class ServerOptions
 
     private static void warmUp(final PerigeeServer server, final ShutdownSignal end)
     {
-        new WarmUp(server.context(), Path.of(System.getProperty("java.io.tmpdir")), end::isRequested).run();
+        new WarmUp(server.context(), Path.of(System.getProperty("java.io.tmpdir")), end::isRequested)
+            .run(server.broker()::trafficCount);
         checkFault(server);
         if (end.isRequested())
         {

@@ -5,6 +5,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,14 +31,17 @@ import java.util.function.BooleanSupplier;
  */
 final class ScratchServers implements AutoCloseable
 {
-    static final String TOPIC = "warm-up";
-    static final int QUEUES = 2;
+    static final String BROKER = BrokerContext.NAME.defaultText();
+    static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
+    /** Periodic work runs this often, so that the first compiler has taken it at the end. */
+    static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Not the usual loopback address, if there is another: a real server may be about to bind the same port there. */
     private static final String HOST = FreePorts.isLocal("127.0.0.2") ? "127.0.0.2" : "127.0.0.1";
+    private static final String CLUSTER = "warm-up";
     private static final String ACCESS = "access";
     private static final int PORTS = 5;
-    private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
+    private static final long LOG_LENGTH = 8L * SEGMENT_LENGTH;
     private static final int MAX_MESSAGE_LENGTH = 64 * 1024;
     private static final int MAX_COUNT = 16;
 
@@ -101,9 +106,14 @@ final class ScratchServers implements AutoCloseable
     private PerigeeServerContext broker(final int id)
     {
         return context(Principal.Kind.BROKER)
-            .topic(TOPIC, QUEUES)
+            .topic(SystemTopics.warmUp(BROKER), SystemTopics.WARM_UP_QUEUES)
             .set(BrokerContext.FLUSH_MODE, real.get(BrokerContext.FLUSH_MODE))
             .set(BrokerContext.THREADING, real.get(BrokerContext.THREADING))
+            .set(BrokerContext.KEEP_ALIVE_INTERVAL, PERIOD_NS)
+            .set(BrokerContext.OFFSETS_INTERVAL, PERIOD_NS)
+            .set(RegistrationContext.BEAT_INTERVAL, PERIOD_NS)
+            .set(RegistrationContext.RESEND_INTERVAL, PERIOD_NS)
+            .set(MediaDriverContext.TIMER_INTERVAL, PERIOD_NS)
             .set(BrokerContext.MAX_MESSAGE_LENGTH, MAX_MESSAGE_LENGTH)
             .set(BrokerContext.MAX_SESSIONS, MAX_COUNT)
             .set(BrokerContext.MAX_TOPICS, MAX_COUNT)
@@ -114,6 +124,7 @@ final class ScratchServers implements AutoCloseable
             // With the same id, the follower need not restart to adopt the leader's log.
             .set(JournalContext.NEW_LOG_ID, 1L)
             .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
+            .set(JournalContext.RETENTION_LENGTH, LOG_LENGTH)
             .set(JournalContext.METADATA_RESERVE, SEGMENT_LENGTH)
             .set(JournalContext.DISK_RESERVE, 0L)
             .set(MediaDriverContext.DIRECTORY, directory.resolve("driver-" + id).toString());
@@ -124,7 +135,7 @@ final class ScratchServers implements AutoCloseable
     {
         try
         {
-            return Authority.init(directory.resolve(ACCESS), TOPIC);
+            return Authority.init(directory.resolve(ACCESS), CLUSTER);
         }
         catch (final CommandException ex)
         {
@@ -138,7 +149,7 @@ final class ScratchServers implements AutoCloseable
         final Path file = directory.resolve(kind + ".pem");
         if (Files.notExists(file))
         {
-            SecretFile.write(file, authority.issue(kind, BrokerContext.NAME.defaultText()).text());
+            SecretFile.write(file, authority.issue(kind, BROKER).text());
         }
         return file.toString();
     }
@@ -147,7 +158,7 @@ final class ScratchServers implements AutoCloseable
     {
         return new PerigeeServerContext().ignoreProperties()
             .set(PerigeeServerContext.CREDENTIALS, null == authority ? "" : credentials(kind))
-            .set(RegistrationContext.CLUSTER, TOPIC)
+            .set(RegistrationContext.CLUSTER, CLUSTER)
             .set(AeronServerContext.BIND_HOST, HOST)
             .set(PerigeeServerContext.HTTP_ADDRESS, "off");
     }

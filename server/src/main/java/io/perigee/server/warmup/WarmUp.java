@@ -1,29 +1,43 @@
 package io.perigee.server.warmup;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.internal.shared.warmup.WarmUpTime;
+import io.perigee.platform.host.CompilerWatch;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.transport.aeron.ChannelPreference;
+import org.agrona.concurrent.SystemNanoClock;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Sends real frames through scratch servers in this process. They have their own directory, ports, media drivers and
- * counters, and share only the compiled code with the real server, which already accepts clients.
+ * counters, and share only the compiled code with the real server, which already accepts clients. The warm-up shares
+ * the cores with that server too, so it pauses for real messages, and ends if they go on.
  */
 public final class WarmUp
 {
     /** Enough for the second compiler to start on the code that runs once for a message. */
-    private static final int MIN_ROUNDS = 25;
-    private static final IntPredicate FIRST_ROUND = (round) -> 0 == round;
+    private static final int MIN_ROUNDS = 48;
     private static final long MIN_FREE_HEAP = 48L * 1024 * 1024;
     private static final int MIN_FREE_MIB = 256;
+    /** The silence of real messages after which the warm-up goes on. */
+    private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Of all pauses together. */
+    private static final long MAX_PAUSED_NS = 8 * SILENCE_NS;
 
     private final PerigeeServerContext real;
     private final Path parent;
     private final BooleanSupplier isCancelled;
+    private LongSupplier realMessages = () -> 0;
+    private long seenMessages;
+    private long pausedNs;
+    private boolean hasRealTraffic;
 
     /**
      * @param real   settings of the server whose role and threads the scratch servers take.
@@ -37,38 +51,40 @@ public final class WarmUp
     }
 
     /**
-     * Run until the compilers are nearly idle, or the time of {@link PerigeeServerContext#WARM_UP} is over. A failure
-     * is only a warning.
+     * Run until the compilers are quiet, or the time of {@link PerigeeServerContext#WARM_UP} is over. A failure is only
+     * a warning.
+     *
+     * @param messageCount changes with each real message that waits for this process.
+     * @return how many messages were stored.
      */
-    public void run()
+    public long run(final LongSupplier messageCount)
     {
-        final CompilerWatch compilers = new CompilerWatch();
-        if (run((round) -> compilers.areBusy() || round < MIN_ROUNDS) > 0)
+        realMessages = messageCount;
+        seenMessages = messageCount.getAsLong();
+        final long messages = run(true);
+        if (messages > 0 && !hasRealTraffic)
         {
             // Frees the scratch buffers. Later collections would each copy all that the start has created.
             System.gc();
         }
+        return messages;
     }
 
     /**
      * Run one round over each transport, which loads the classes.
      *
-     * @return how many messages were stored and delivered.
+     * @return how many messages were stored.
      */
     public long runOnce()
     {
-        return run(FIRST_ROUND);
+        return run(false);
     }
 
-    private boolean isMember()
-    {
-        return 0 != real.get(BrokerContext.MEMBER_ID);
-    }
-
-    private long run(final IntPredicate hasRound)
+    private long run(final boolean compiles)
     {
         final long limitNs = real.get(PerigeeServerContext.WARM_UP);
-        final long startNs = System.nanoTime();
+        final WarmUpTime time =
+            new WarmUpTime(SystemNanoClock.INSTANCE, limitNs, () -> hasRealTraffic || isCancelled.getAsBoolean());
         if (0 == limitNs)
         {
             return 0;
@@ -87,9 +103,12 @@ public final class WarmUp
                 return warn(parent + " (java.io.tmpdir) has less than " + MIN_FREE_MIB + " MiB free");
             }
 
-            final long messages = run(directory.path(), hasRound,
-                () -> isCancelled.getAsBoolean() || System.nanoTime() - startNs > limitNs);
-            return messages > 0 || isCancelled.getAsBoolean() ? messages :
+            final long messages = run(directory.path(), compiles, time);
+            if (hasRealTraffic)
+            {
+                real.noticeHandler().accept("the warm-up has ended early, so that it does not delay real messages");
+            }
+            return messages > 0 || time.isCancelled() ? messages :
                 warn("no message has passed within " + PerigeeServerContext.WARM_UP.format(limitNs));
         }
         catch (final IOException ex)
@@ -102,31 +121,50 @@ public final class WarmUp
         }
     }
 
-    private long run(final Path directory, final IntPredicate hasRound, final BooleanSupplier isOver)
+    /** With both kinds of link at once, the hot thread would never wait as it does for either alone. */
+    private long run(final Path directory, final boolean compiles, final WarmUpTime time)
     {
         try (ScratchServers servers = new ScratchServers(real, directory))
         {
-            servers.start(isMember(), isOver);
-            // Shared memory needs only its branches taken: most of its path is that of UDP, too.
-            return load(servers, ChannelPreference.IPC, FIRST_ROUND, isOver) +
-                load(servers, ChannelPreference.UDP, hasRound, isOver);
+            servers.start(0 != real.get(BrokerContext.MEMBER_ID), time::isOver);
+            final Duration half = time.remaining().dividedBy(2);
+            return load(servers, ChannelPreference.IPC, time, () -> compiles && time.remaining().compareTo(half) > 0) +
+                load(servers, ChannelPreference.UDP, time, () -> compiles);
         }
     }
 
-    private static long load(
+    private long load(
         final ScratchServers servers,
         final ChannelPreference channel,
-        final IntPredicate hasRound,
-        final BooleanSupplier isOver)
+        final WarmUpTime time,
+        final BooleanSupplier hasTime)
     {
-        if (isOver.getAsBoolean())
+        if (time.isOver())
         {
             return 0;
         }
 
-        try (ScratchLoad load = new ScratchLoad(servers, channel, isOver))
+        final CompilerWatch compilers = new CompilerWatch();
+        try (ScratchLoad load = new ScratchLoad(servers, channel, time))
         {
-            return load.run(hasRound);
+            do
+            {
+                load.round();
+                yieldToRealMessages(time);
+            }
+            while (!time.isOver() && hasTime.getAsBoolean() && (compilers.areBusy() || load.rounds() < MIN_ROUNDS));
+            return load.storedCount();
+        }
+    }
+
+    private void yieldToRealMessages(final WarmUpTime time)
+    {
+        while (realMessages.getAsLong() != seenMessages && !time.isOver())
+        {
+            seenMessages = realMessages.getAsLong();
+            LockSupport.parkNanos(SILENCE_NS);
+            pausedNs += SILENCE_NS;
+            hasRealTraffic = pausedNs >= MAX_PAUSED_NS;
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,6 +70,17 @@ class WarmUpSystemTest
         assertEquals(0, new WarmUp(real.set(BrokerContext.MEMBER_ID, 1), directory, () -> true).runOnce());
 
         assertEquals(List.of(starting.toFile()), List.of(directory.toFile().listFiles()));
+    }
+
+    @Test
+    void shouldEndAndSaySoWhileRealMessagesFlow()
+    {
+        final AtomicLong realMessages = new AtomicLong();
+        final long stored = new WarmUp(real.noticeHandler(warnings::add), directory, () -> false)
+            .run(realMessages::incrementAndGet);
+
+        assertTrue(stored < 3000, () -> "more than one round has passed: " + stored);
+        assertEquals(List.of("the warm-up has ended early, so that it does not delay real messages"), warnings);
     }
 
     @Test
