@@ -53,6 +53,14 @@ producerRate: 10k
 figures: [p90, cores]
 against: {target: archive}
 ---
+name: placed-latency-100k
+description: placed threads
+flush: async
+placed: true
+producerRate: 100k
+figures: [p90, cores]
+against: {target: archive}
+---
 name: async-latency-udp
 description: UDP
 flush: async
@@ -248,6 +256,16 @@ producerRate: 1k
 figures: [catch-up]
 against: {target: archive}
 ---
+name: replay-ready
+description: a late subscription, after Perigee's own warm-ups
+flush: async
+backlog: 10m
+warmup: 0
+ready: true
+producerRate: 1k
+figures: [catch-up]
+against: {target: archive}
+---
 name: replay-udp
 description: UDP, a late subscription
 flush: async
@@ -281,4 +299,26 @@ flush: async
 producerRate: 10k
 warmup: 0
 duration: 3s
+against: {target: archive}
+---
+name: ready
+description: the first 3 s, after Perigee's own warm-ups
+flush: async
+producerRate: 10k
+warmup: 0
+ready: true
+duration: 3s
+against: {target: archive}
+---
+name: ready-minute
+description: a minute with a burst and a late subscription, after Perigee's own warm-ups
+flush: async
+producerRate: 10k
+subscriptionsPerTopic: 2
+lateSubscriptions: 1
+middleBurst: 100k
+warmup: 5s
+ready: true
+duration: 60s
+figures: [server-compilations, background-runs]
 against: {target: archive}

@@ -28,11 +28,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import static io.perigee.perf.process.Topology.CLIENTS;
 import static io.perigee.perf.process.Topology.with;
 import static io.perigee.process.ProcessCluster.READY_TIMEOUT;
 import static io.perigee.process.ProcessCluster.awaitReady;
+import static io.perigee.server.PerigeeServerContext.WARM_UP;
 
 /**
  * One run against new servers of Perigee: a broker with its slaves, or a Raft group.
@@ -42,6 +44,8 @@ final class BrokerRig implements AutoCloseable
     static final String NAME = BrokerContext.NAME.defaultText();
 
     private static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
+    /** A run with a shorter warm-up is a cold or a quick one, and does not wait for the broker's own. */
+    private static final long MIN_WARM_LOAD_NS = TimeUnit.SECONDS.toNanos(5);
     private static final String UDP = "-D" + AeronClientContext.CHANNEL + "=udp";
     private static final String TOPICS = "perf*";
     private static final List<String> LARGE_BUFFERS = List.of(
@@ -218,6 +222,12 @@ final class BrokerRig implements AutoCloseable
         final List<String> flags = new ArrayList<>(null == settings.get(LoadKey.DURING) ?
             List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.get(LoadKey.REQUIRED_SLAVES)) :
             settings.get(LoadKey.DURING).brokerFlags());
+        // The command dev does not warm up by itself. A flag of the user comes later, and wins.
+        if (!WARM_UP.isConfigured() &&
+            (settings.has(LoadKey.READY) || settings.get(LoadKey.WARMUP_NS) >= MIN_WARM_LOAD_NS))
+        {
+            flags.add("-D" + WARM_UP + "=" + WARM_UP.defaultText());
+        }
         if (settings.get(LoadKey.RETENTION_BYTES) > 0)
         {
             flags.add("-D" + JournalContext.RETENTION_LENGTH + "=" + settings.get(LoadKey.RETENTION_BYTES));

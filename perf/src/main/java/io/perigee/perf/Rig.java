@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.compare.Runner;
+import io.perigee.perf.cost.JvmEvents;
 import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.ClusterChannels;
 import io.perigee.perf.process.JvmFlags;
@@ -212,7 +213,9 @@ final class Rig implements AutoCloseable
         try (Network opened = new Network(settings))
         {
             network = opened;
-            jvmFlags = network.common(commonFlags.within(List.of(), settings.get(LoadKey.JVM_FLAGS).lines().toList()));
+            jvmFlags = network.common(commonFlags.within(List.of(), Stream.concat(
+                Stream.of(JvmEvents.flag(settings.get(LoadKey.RESULT_DIRECTORY))),
+                settings.get(LoadKey.JVM_FLAGS).lines()).toList()));
             launcher = new LoadLauncher(jvmFlags);
             return switch (settings.get(LoadKey.WORKLOAD))
             {

@@ -108,6 +108,7 @@ public final class ComparisonTable
                 notes.add("The compilers of " + side.title() + " took " + number(compilerCores) +
                     " cores during the measurement.");
             }
+            TailCause.of(runs).ifPresent((cause) -> notes.add(side.title() + ": " + cause.fact()));
             final JsonNode network = runs.get(0).json().path("network");
             if (network.has("text") && !"shared-memory".equals(network.path("name").asString("")))
             {

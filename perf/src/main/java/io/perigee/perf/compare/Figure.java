@@ -36,6 +36,14 @@ public enum Figure
     UDP_SENDS("UDP sends per 1,000 messages", "/udpSendsPerMessage", 1e-3),
     BACKGROUND_RUNS("runs/s of the servers' background threads", "/backgroundRunsPerSecond", 1),
     BACKGROUND_CORES("cores of the servers' background threads", "/backgroundCores", 1),
+    SERVER_COMPILATIONS("C2 compilations of the servers", "/tail/servers/compilations", 1),
+    SERVER_COMPILERS("tail: compilers of the servers, ms/s", "/tail/servers/compilersMs", 1),
+    SERVER_PAUSES("tail: collections of the servers, ms/s", "/tail/servers/pausesMs", 1),
+    SERVER_THREADS("tail: other threads of the servers, ms/s", "/tail/servers/threadsMs", 1),
+    LOAD_COMPILERS("tail: compilers of the clients, ms/s", "/tail/load/compilersMs", 1),
+    LOAD_PAUSES("tail: collections of the clients, ms/s", "/tail/load/pausesMs", 1),
+    LOAD_THREADS("tail: other threads of the clients, ms/s", "/tail/load/threadsMs", 1),
+    MACHINE("tail: rest of the machine, ms/s", "/tail/machineMs", 1),
     /** Of a sweep. */
     HIGHEST_RATE("thousand messages/s", "/highestRate", 1e3),
     /** Of a mirror. */

@@ -35,6 +35,8 @@ public final class CostMeter
     private final List<Long> serverPids;
     /** The counters of each network namespace of a run over UDP. */
     private final List<Path> udpFiles;
+    /** Null if the run has no tail to explain. */
+    private final TailMeter tail;
 
     private Map<String, ThreadCosts> threadsBefore;
     private CpuTimes timesBefore;
@@ -51,6 +53,7 @@ public final class CostMeter
     {
         this.step = step;
         serverPids = step.get(LoadKey.SERVER_PIDS);
+        tail = TailMeter.applies(step) ? new TailMeter(step) : null;
         udpFiles = serverPids.isEmpty() || !"udp".equals(step.transportLabel()) ? List.of() :
             pids().collect(Collectors.toMap(CostMeter::namespace, (pid) -> pid, (first, other) -> first))
             .values().stream().map((pid) -> Path.of("/proc/" + pid, "net", "snmp")).toList();
@@ -59,6 +62,10 @@ public final class CostMeter
     /** The slow readings come first here and last at the end, so that the processor time does not include them. */
     public void begin()
     {
+        if (null != tail)
+        {
+            tail.begin();
+        }
         threadsBefore = readThreads();
         udpSends -= readUdpSends();
         timesBefore = CpuTimes.read();
@@ -77,6 +84,10 @@ public final class CostMeter
         udpSends += readUdpSends();
         readThreads().forEach((id, thread) ->
             threads.merge(id, thread.since(threadsBefore.get(id)), ThreadCosts::plus));
+        if (null != tail)
+        {
+            tail.end(withheld);
+        }
     }
 
     /** The processor time of the JIT compilers of all processes. */
@@ -112,6 +123,10 @@ public final class CostMeter
             addPerMessage(json, messages);
         }
         addServerThreads(json, elapsedNs);
+        if (null != tail)
+        {
+            tail.addTo(json, threads.values(), elapsedNs);
+        }
     }
 
     private void addPerMessage(final ObjectNode json, final double messages)

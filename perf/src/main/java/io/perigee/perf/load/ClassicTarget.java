@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.client.ClientConfig;
+import io.perigee.client.WarmUpResult;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -24,6 +25,7 @@ import io.perigee.process.RunException;
 import io.perigee.transport.aeron.AeronClientContext;
 
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -38,6 +40,9 @@ final class ClassicTarget extends PerigeeTarget
 
     private final String[] topics = IntStream.range(0, traffic.topics()).mapToObj(this::topic).toArray(String[]::new);
     private final boolean isSynchronous = settings.has(LoadKey.SYNCHRONOUS);
+
+    /** That of a consumer if there is one, because it covers the producers too. */
+    private volatile Callable<WarmUpResult> warmUp;
 
     ClassicTarget(final LoadSettings settings)
     {
@@ -76,6 +81,7 @@ final class ClassicTarget extends PerigeeTarget
         {
             throw new RunException("the producer did not start: " + ex.getMessage(), ex);
         }
+        warmUp = null == warmUp ? producer::warmUp : warmUp;
         return new ClassicPublisher(producer, ackListener);
     }
 
@@ -114,8 +120,22 @@ final class ClassicTarget extends PerigeeTarget
                 return ConsumeOrderlyStatus.SUCCESS;
             });
             consumer.start();
+            warmUp = consumer::warmUp;
             return consumer::shutdown;
         });
+    }
+
+    @Override
+    void warmUp()
+    {
+        try
+        {
+            report(warmUp.call());
+        }
+        catch (final Exception ex)
+        {
+            throw new RunException("the client did not warm up: " + ex.getMessage(), ex);
+        }
     }
 
     @Override

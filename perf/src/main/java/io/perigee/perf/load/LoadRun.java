@@ -170,6 +170,10 @@ final class LoadRun
         awaitConnected(() -> 1 == control.ofSubscribers(Count.CONNECTED), "subscribers");
         publishers.forEach((publisher) -> start(publisher, PublisherLoop.THREAD_NAME));
         awaitConnected(() -> 1 == control.ofPublishers(Count.CONNECTED), "publishers");
+        if (settings.has(LoadKey.READY))
+        {
+            target.warmUp();
+        }
     }
 
     private void addSubscribers()

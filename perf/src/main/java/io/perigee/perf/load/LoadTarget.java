@@ -63,6 +63,11 @@ abstract class LoadTarget implements AutoCloseable
      */
     abstract LoadSubscriber newSubscriber(int index, LoadHandler handler);
 
+    /** Let the clients warm themselves up, if they can. Called by the conductor when they are connected. */
+    void warmUp()
+    {
+    }
+
     /** Whether the publishers sleep between messages, to leave the cores to the threads of the client. */
     boolean needsCores()
     {

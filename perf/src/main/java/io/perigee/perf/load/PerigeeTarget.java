@@ -10,6 +10,7 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.WarmUpResult;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
@@ -198,6 +199,18 @@ class PerigeeTarget extends LoadTarget
             });
         }
         return subscriber;
+    }
+
+    @Override
+    void warmUp()
+    {
+        report(client.warmUp());
+    }
+
+    static void report(final WarmUpResult result)
+    {
+        System.out.println(RunWatch.PROGRESS + (result.isComplete() ?
+            "the client has warmed up in " + result.duration().toMillis() + " ms" : result.skipped()));
     }
 
     @Override

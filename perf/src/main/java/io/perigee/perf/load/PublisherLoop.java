@@ -216,7 +216,7 @@ final class PublisherLoop implements Runnable
         // The first loads are at full load, whose timed messages other hosts must be able to return.
         sampling = new Sampling(step.hasSeveralHosts() ? step.copy().with(LoadKey.RATE, LoadSettings.MAX_RATE) : step);
         if (settings.get(LoadKey.WORKLOAD).isTimed() && 0 == sent && step.get(LoadKey.WARMUP_NS) > 0 &&
-            !settings.isRocketMq() && !isBurst)
+            !settings.isRocketMq() && !isBurst && !settings.has(LoadKey.READY))
         {
             warmUpQuickly();
         }
@@ -232,10 +232,21 @@ final class PublisherLoop implements Runnable
         progress.set(Count.LOADS_DONE, progress.get(Count.LOADS_DONE) + 1);
 
         awaitPhase(Phase.MEASURE);
+        measure(step, rate);
+    }
+
+    private void measure(final LoadSettings step, final long rate)
+    {
         if (step.get(LoadKey.SILENCE_NS) > 0)
         {
             sendOnSchedule(rate, LAST_SILENCE_NS, 1);
             awaitSettled();
+        }
+        else if (step.isOpenLoop() && step.get(LoadKey.MIDDLE_BURST) > 0)
+        {
+            load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
+            load(LoadSettings.MAX_RATE, 0, step.get(LoadKey.MIDDLE_BURST));
+            load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
         }
         else
         {

@@ -7,6 +7,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import static io.perigee.server.PerigeeServerContext.WARM_UP;
@@ -23,6 +24,8 @@ public final class JvmFlags
         "-XX:+ExitOnOutOfMemoryError",
         "-XX:+AlwaysPreTouch");
     private static final int MAX_LAUNCHER_LENGTH = 1024 * 1024;
+    /** The function of a launcher whose flags only the members of a Raft group get. */
+    private static final Pattern MEMBER_FLAGS = Pattern.compile("(?s)\\nprint_member_flags\\(\\).*?\\n}");
     private static final List<String> SERIAL = List.of("-XX:+UseSerialGC");
     private static final List<String> EPSILON = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC");
 
@@ -91,16 +94,17 @@ public final class JvmFlags
     {
         final List<String> own = Stream.concat(System.getProperty("perf.server.flags", "").lines(),
             isMember ? System.getProperty("perf.member.flags", "").lines() : Stream.empty()).toList();
-        return isOwnBuild ? own : null == otherBin ? List.of() : flagsOf(otherBin, own);
+        return isOwnBuild ? own : null == otherBin ? List.of() : flagsOf(otherBin, own, isMember);
     }
 
-    /** The compiler commands beside another launcher, and those of this build's flags that it names too. */
-    static List<String> flagsOf(final Path bin, final List<String> own)
+    /** The compiler commands beside another launcher, and those of this build's flags that it gives a server. */
+    static List<String> flagsOf(final Path bin, final List<String> own, final boolean isMember)
     {
         final Path commands = bin.resolve("compiler-commands");
         final Path script = bin.resolve("perigee");
-        final List<String> words = !Files.exists(script) ? List.of() :
-            List.of(TextFile.read(script, MAX_LAUNCHER_LENGTH).text().split("[\\s()]+"));
+        final String text = Files.exists(script) ? TextFile.read(script, MAX_LAUNCHER_LENGTH).text() : "";
+        final List<String> words =
+            List.of((isMember ? text : MEMBER_FLAGS.matcher(text).replaceFirst("")).split("[\\s()]+"));
         return Stream.concat(Files.exists(commands) ? Stream.of("-XX:CompileCommandFile=" + commands) : Stream.empty(),
             own.stream().filter(words::contains)).toList();
     }

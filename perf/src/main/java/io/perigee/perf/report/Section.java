@@ -28,7 +28,8 @@ record Section(String load, List<String> sides, List<List<LoadResult>> allRuns, 
         Figure.FIRST_READER_P99, Figure.LAST_READER_P50, Figure.LAST_READER_P99, Figure.ACK_P50, Figure.ACK_P99,
         Figure.SLAVE_LAG_P50, Figure.SLAVE_LAG_P99, Figure.SERVER_CPU, Figure.DELIVERY_CPU, Figure.LOAD_CPU,
         Figure.SERVER_CALLS, Figure.LOAD_CALLS, Figure.SERVER_WAKE_UPS, Figure.LOAD_WAKE_UPS, Figure.UDP_SENDS,
-        Figure.LOG_BYTES, Figure.FORCES, Figure.ALLOCATED);
+        Figure.LOG_BYTES, Figure.FORCES, Figure.ALLOCATED, Figure.SERVER_COMPILERS, Figure.SERVER_PAUSES,
+        Figure.SERVER_THREADS, Figure.LOAD_COMPILERS, Figure.LOAD_PAUSES, Figure.LOAD_THREADS, Figure.MACHINE);
 
     /** The runs that count, of each side. A pair counts only as a whole. */
     List<List<LoadResult>> runs()

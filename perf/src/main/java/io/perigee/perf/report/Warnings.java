@@ -1,6 +1,7 @@
 package io.perigee.perf.report;
 
 import io.perigee.perf.compare.MethodNotes;
+import io.perigee.perf.compare.TailCause;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.Spread;
 
@@ -62,6 +63,7 @@ final class Warnings
             "The JIT compilers were still busy, with up to %.2f cores%s.", "lengthen the warm-up");
         all.add(Warnings::hostPauseMs, MAX_HOST_PAUSE_MS,
             "A thread that only sleeps woke up to %.0f ms late at its p99.9%s, which explains much of the tail.", "");
+        TailCause.of(runs).ifPresent((cause) -> all.warnings.add(new Warning(cause.fact(), cause.advice())));
         if (runs.stream().anyMatch((run) -> run.json().has("throughput") && run.json().has("latencyUs") &&
             run.number("/settings/window") > 1 && !run.json().at("/settings/synchronous").asBoolean(false)))
         {

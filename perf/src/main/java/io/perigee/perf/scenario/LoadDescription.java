@@ -20,7 +20,8 @@ public final class LoadDescription
     private static final List<LoadKey<Integer>> COUNTS = List.of(LoadKey.TOPICS, LoadKey.QUEUES, LoadKey.PRODUCERS,
         LoadKey.THREADS, LoadKey.CONSUMERS, LoadKey.KEYS, LoadKey.WATCHED_KEYS, LoadKey.TAGS, LoadKey.BURST_SIZE,
         LoadKey.PAYLOADS, LoadKey.RANDOM_PERCENT, LoadKey.LATE_SUBSCRIBERS, LoadKey.BACKLOG, LoadKey.MAX_LAG,
-        LoadKey.WARMUP_REPLAYS, LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS, LoadKey.SIMULATED_HOSTS);
+        LoadKey.WARMUP_REPLAYS, LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS, LoadKey.SIMULATED_HOSTS,
+        LoadKey.MIDDLE_BURST);
 
     /** The keys that describe the messages and clients. The others describe the set-up and the length of a run. */
     public static final List<String> LOAD_KEYS = Stream.concat(
@@ -173,7 +174,8 @@ public final class LoadDescription
             node.put("useCase", settings.get(LoadKey.USE_CASE).label());
         }
         Stream.of(LoadKey.SYNCHRONOUS, LoadKey.IDEMPOTENT, LoadKey.CLIENT_DEFAULTS, LoadKey.LIVE, LoadKey.MERGED,
-            LoadKey.BURST, LoadKey.SHARED_LINKS).filter(settings::has).forEach((flag) -> node.put(key(flag), true));
+            LoadKey.BURST, LoadKey.READY, LoadKey.SHARED_LINKS)
+            .filter(settings::has).forEach((flag) -> node.put(key(flag), true));
         if (settings.get(LoadKey.LINGER_NS) > 0)
         {
             node.put("lingerSeconds", settings.get(LoadKey.LINGER_NS) / NANOS_PER_SECOND);

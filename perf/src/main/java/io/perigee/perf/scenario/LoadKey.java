@@ -90,6 +90,10 @@ public final class LoadKey<T>
     public static final LoadKey<String> SIDE = text("SIDE");
     /** The measurement is the first load after the servers are ready. */
     public static final LoadKey<Boolean> COLD = flag("COLD");
+    /** Perigee's servers and clients warm themselves up before the first load, as the manual shows. */
+    public static final LoadKey<Boolean> READY = flag("READY");
+    /** Messages that are sent at once in the middle of a measurement at a rate. */
+    public static final LoadKey<Integer> MIDDLE_BURST = count("MIDDLE_BURST", 0);
     /** The warm-up is a light load. */
     public static final LoadKey<Boolean> BURST = flag("BURST");
     /** The warm-up is at full load, and a tenth of it at the rate follows. */

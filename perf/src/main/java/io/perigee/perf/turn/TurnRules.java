@@ -22,6 +22,7 @@ public final class TurnRules
     {
         return when(load.hasSeveralHosts(), "several hosts")
             .or(() -> when(load.has(LoadKey.BURST), "a light warm-up"))
+            .or(() -> when(load.get(LoadKey.MIDDLE_BURST) > 0, "a burst in the middle"))
             .or(() -> when(load.get(LoadKey.SILENCE_NS) > 0, "a silence"))
             .or(() -> when(load.get(LoadKey.BACKLOG) + load.get(LoadKey.LATE_SUBSCRIBERS) > 0, "late subscriptions"))
             .or(() -> when(load.has(LoadKey.MIRRORED), "a mirror"))

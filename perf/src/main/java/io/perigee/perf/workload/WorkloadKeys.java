@@ -171,6 +171,8 @@ public final class WorkloadKeys
             warmUp(settings, new WarmUpTime(minutesNs(text), false)));
         add("warmup", (settings, text) -> warmUp(settings, WarmUpTime.parse(text)));
         addFlag("lightWarmup", LoadKey.BURST);
+        addFlag("ready", LoadKey.READY);
+        addCount("middleBurst", LoadKey.MIDDLE_BURST, 0, Integer.MAX_VALUE);
         add("messages", (settings, text) -> settings.with(LoadKey.MESSAGES, number(text, 0, 1L << 40)));
         add("silence", (settings, text) -> settings.with(LoadKey.SILENCE_NS, timeNs(text)));
     }
