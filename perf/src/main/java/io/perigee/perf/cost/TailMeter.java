@@ -19,7 +19,7 @@ import static io.perigee.perf.scenario.LoadResult.round;
 /**
  * Adds up the time in which something else than the messages had a core during the loads of a measurement: for the
  * servers and for the load process their compilers, pauses and background threads, and the rest of the machine. It
- * reads only before and after a load, so it causes no stall itself.
+ * reads only before and after a load.
  */
 final class TailMeter
 {

@@ -245,6 +245,8 @@ final class PublisherLoop implements Runnable
         else if (step.isOpenLoop() && step.get(LoadKey.MIDDLE_BURST) > 0)
         {
             load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
+            // The latency of its messages is only that of their own queue.
+            firstTimed = Long.MAX_VALUE;
             load(LoadSettings.MAX_RATE, 0, step.get(LoadKey.MIDDLE_BURST));
             load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
         }
