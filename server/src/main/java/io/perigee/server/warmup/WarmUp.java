@@ -1,6 +1,7 @@
 package io.perigee.server.warmup;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.shared.warmup.WarmUpTime;
 import io.perigee.platform.host.CompilerWatch;
 import io.perigee.server.PerigeeServerContext;
@@ -149,11 +150,27 @@ public final class WarmUp
         {
             do
             {
-                load.round();
+                round(load, time);
                 yieldToRealMessages(time);
             }
             while (!time.isOver() && hasTime.getAsBoolean() && (compilers.areBusy() || load.rounds() < MIN_ROUNDS));
             return load.storedCount();
+        }
+    }
+
+    /** A client that is still connecting at the end of the time has not failed. */
+    private static void round(final ScratchLoad load, final WarmUpTime time)
+    {
+        try
+        {
+            load.round();
+        }
+        catch (final PerigeeException ex)
+        {
+            if (!time.isOver())
+            {
+                throw ex;
+            }
         }
     }
 
