@@ -90,6 +90,8 @@ final class ProductionCode
      * </ul>
      */
     static final Set<String> THREADED_CLIENT = Set.of(
+        "io.perigee.client.internal.shared.thread.CompilerDirectives",
+        "io.perigee.client.internal.shared.warmup.WarmUpTime",
         "io.perigee.client.internal.shared.thread.ClientRuntime",
         "io.perigee.client.internal.shared.thread.SystemRuntime",
         "io.perigee.client.internal.classic.consumer.MessageReturn",

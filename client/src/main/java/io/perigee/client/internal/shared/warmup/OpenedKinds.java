@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
 
 /**
@@ -29,9 +29,9 @@ public final class OpenedKinds
     /** No query starts later in a warm-up. */
     private static final Duration LOOKUP_TIME = Duration.ofSeconds(1);
 
-    private final Set<Place> places = new LinkedHashSet<>();
-    private final Set<Boolean> publishers = new TreeSet<>();
-    private final Set<Reading> subscribers = new LinkedHashSet<>();
+    private final Set<Place> places = new CopyOnWriteArraySet<>();
+    private final Set<Boolean> publishers = new CopyOnWriteArraySet<>();
+    private final Set<Reading> subscribers = new CopyOnWriteArraySet<>();
 
     private record Place(String topic, String broker)
     {
@@ -60,13 +60,13 @@ public final class OpenedKinds
         ALL, FILTER, KEYS
     }
 
-    public synchronized void onPublisher(final String topic, final String broker, final boolean isIdempotent)
+    public void onPublisher(final String topic, final String broker, final boolean isIdempotent)
     {
         addPlace(topic, broker);
         publishers.add(isIdempotent);
     }
 
-    public synchronized void onSubscriber(final Subscription subscription)
+    public void onSubscriber(final Subscription subscription)
     {
         for (final TopicFilter topic : subscription.topics())
         {
@@ -78,7 +78,7 @@ public final class OpenedKinds
     }
 
     /** For each kind of publisher, whether it is idempotent. Subscribers need one too. */
-    public synchronized List<Boolean> publishers()
+    public List<Boolean> publishers()
     {
         return publishers.isEmpty() ? List.of(false) : List.copyOf(publishers);
     }
@@ -87,7 +87,7 @@ public final class OpenedKinds
      * The scratch subscriptions. They have no group, whose offsets would outlast a killed process. A client that has
      * opened nothing gets a plain one.
      */
-    public synchronized List<Subscription> subscriptions(final PolledTraffic traffic)
+    public List<Subscription> subscriptions(final PolledTraffic traffic)
     {
         final Set<Reading> kinds = new LinkedHashSet<>(subscribers);
         if (places.isEmpty())
@@ -107,7 +107,7 @@ public final class OpenedKinds
     {
         final List<BrokerInfo> all = admin.timeout(time.remaining()).brokers();
         final List<BrokerInfo> used = new ArrayList<>();
-        for (final Place place : copyOfPlaces())
+        for (final Place place : places)
         {
             if (!place.broker.isEmpty())
             {
@@ -136,11 +136,6 @@ public final class OpenedKinds
         {
             return List.of();
         }
-    }
-
-    private synchronized List<Place> copyOfPlaces()
-    {
-        return new ArrayList<>(places);
     }
 
     private void addPlace(final String topic, final String broker)
