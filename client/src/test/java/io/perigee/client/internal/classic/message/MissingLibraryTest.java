@@ -14,12 +14,11 @@ import net.jpountz.xxhash.XXHashFactory;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -86,8 +85,11 @@ class MissingLibraryTest
     @Test
     void shouldReferToTheClassesThatLz4LoadsByName() throws Exception
     {
-        final String classFile = Files.readString(
-            Path.of(BodyCompression.class.getResource("BodyCompression.class").toURI()), StandardCharsets.ISO_8859_1);
+        final String classFile;
+        try (InputStream input = BodyCompression.class.getResourceAsStream("BodyCompression.class"))
+        {
+            classFile = new String(input.readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
         final LZ4Factory codecs = LZ4Factory.safeInstance();
         for (final Object loaded : List.of(codecs.fastCompressor(), codecs.highCompressor(), codecs.safeDecompressor(),
             XXHashFactory.safeInstance().hash32(), XXHashFactory.safeInstance().hash64()))
