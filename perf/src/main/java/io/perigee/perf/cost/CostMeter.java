@@ -21,6 +21,9 @@ import static io.perigee.perf.scenario.LoadResult.round;
 /**
  * Adds up the costs of the servers and of this process over the loads of a measurement. The calling thread conducts
  * the run and wakes every millisecond, so its wake-ups are left out.
+ * <p>
+ * The threads are read only before the first load and on demand. A side is stopped between its turns, so nothing more
+ * is needed. Hundreds of files for each turn would keep the compilers of this process busy during the next turn.
  */
 public final class CostMeter
 {
@@ -62,37 +65,39 @@ public final class CostMeter
     /** The slow readings come first here and last at the end, so that the processor time does not include them. */
     public void begin()
     {
-        if (null != tail)
+        if (null == threadsBefore)
         {
-            tail.begin();
+            threadsBefore = readThreads();
         }
-        threadsBefore = readThreads();
         udpSends -= readUdpSends();
         timesBefore = CpuTimes.read();
         serversBefore = ProcessCosts.of(serverPids);
         selfBefore = ProcessCosts.of(List.of(SELF));
+        if (null != tail)
+        {
+            tail.begin();
+        }
     }
 
     /** Add the costs since {@link #begin}. */
     public void end()
     {
+        if (null != tail)
+        {
+            tail.end();
+        }
         self = self.plus(ProcessCosts.of(List.of(SELF)).since(selfBefore));
         servers = servers.plus(ProcessCosts.of(serverPids).since(serversBefore));
         final CpuTimes withheld = CpuTimes.read().since(timesBefore);
         stolenSeconds += withheld.stolenSeconds();
         throttledSeconds += withheld.throttledSeconds();
         udpSends += readUdpSends();
-        readThreads().forEach((id, thread) ->
-            threads.merge(id, thread.since(threadsBefore.get(id)), ThreadCosts::plus));
-        if (null != tail)
-        {
-            tail.end(withheld);
-        }
     }
 
-    /** The processor time of the JIT compilers of all processes. */
-    public long compilerNs()
+    /** Read the threads, and return the processor time of the JIT compilers of all processes since the first load. */
+    public long readCompilerNs()
     {
+        readThreads().forEach((id, thread) -> threads.put(id, thread.since(threadsBefore.get(id))));
         return threads.values().stream().filter(ThreadCosts::isCompiler).mapToLong(ThreadCosts::cpuNs).sum();
     }
 
@@ -103,6 +108,7 @@ public final class CostMeter
      */
     public void addTo(final ObjectNode json, final long elapsedNs, final long messages)
     {
+        final long compilerNs = readCompilerNs();
         if (!Double.isNaN(stolenSeconds))
         {
             json.put("stolenCores", round(1e9 * stolenSeconds / elapsedNs, 3));
@@ -116,7 +122,7 @@ public final class CostMeter
             json.put("diskReadBytesPerMessage", round((double)servers.readBytes() / messages, 2))
                 .put("diskWrittenBytesPerMessage", round((double)servers.writtenBytes() / messages, 2));
         }
-        json.put("compilerCores", round((double)compilerNs() / elapsedNs, 3));
+        json.put("compilerCores", round((double)compilerNs / elapsedNs, 3));
         // The costs of a backlog belong to no sent message.
         if (messages > 0 && 0 == step.get(LoadKey.LATE_SUBSCRIBERS))
         {
@@ -125,7 +131,7 @@ public final class CostMeter
         addServerThreads(json, elapsedNs);
         if (null != tail)
         {
-            tail.addTo(json, threads.values(), elapsedNs);
+            tail.addTo(json, threads.values(), servers.cpuNs() + self.cpuNs(), elapsedNs);
         }
     }
 

@@ -2,40 +2,36 @@ package io.perigee.perf.cost;
 
 import io.perigee.perf.scenario.LoadKey;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.platform.host.CpuTimes;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 import static io.perigee.perf.scenario.LoadResult.round;
 
 /**
  * Adds up the time in which something else than the messages had a core during the loads of a measurement: for the
  * servers and for the load process their compilers, pauses and background threads, and the rest of the machine. It
- * reads only before and after a load.
+ * reads one file before and after each load.
  */
 final class TailMeter
 {
     /** A thread that takes a larger part of a core carries messages. */
     private static final double MAX_BACKGROUND_CORES = 0.1;
     private static final long NANOS_PER_TICK = 10_000_000;
-    /** The user and system time in a process's {@code stat}, counted from the field after its name. */
-    private static final int USER_TIME_FIELD = 11;
+    private static final Path STAT = Path.of("/proc/stat");
+    /** In the first line of that file, whose label is followed by two spaces. The wait for I/O comes next. */
+    private static final int IDLE_FIELD = 5;
 
     /** The start and the end of each load. */
     private final List<long[]> loads = new ArrayList<>();
     private final LoadSettings step;
     private final List<Long> serverPids;
-    private Map<String, Long> othersBefore;
     private long beginNs;
-    private double machineNs;
+    /** Of all cores of the machine during the loads. */
+    private long busyNs;
 
     TailMeter(final LoadSettings step)
     {
@@ -52,27 +48,29 @@ final class TailMeter
 
     void begin()
     {
-        othersBefore = readOthers();
+        busyNs -= readBusyNs();
         beginNs = System.nanoTime();
     }
 
-    /** @param times of the machine during the load. */
-    void end(final CpuTimes times)
+    void end()
     {
         loads.add(new long[] {beginNs, System.nanoTime()});
-        machineNs += Double.isNaN(times.stolenSeconds()) ? 0 : 1e9 * times.stolenSeconds();
-        readOthers().forEach((pid, cpuNs) -> machineNs += Math.max(0, cpuNs - othersBefore.getOrDefault(pid, 0L)));
+        busyNs += readBusyNs();
     }
 
-    /** Add the times in milliseconds for each second. */
-    void addTo(final ObjectNode json, final Collection<ThreadCosts> threads, final long elapsedNs)
+    /**
+     * Add the times in milliseconds for each second.
+     *
+     * @param ownNs processor time of the servers and of this process.
+     */
+    void addTo(final ObjectNode json, final Collection<ThreadCosts> threads, final long ownNs, final long elapsedNs)
     {
         if (!threads.isEmpty())
         {
             final ObjectNode tail = json.putObject("tail");
             addSide(tail.putObject("servers"), serverPids, threads, elapsedNs);
             addSide(tail.putObject("load"), List.of(CostMeter.SELF), threads, elapsedNs);
-            tail.put("machineMs", round(1e3 * machineNs / elapsedNs, 2));
+            tail.put("machineMs", round(1e3 * Math.max(0, busyNs - ownNs) / elapsedNs, 2));
         }
     }
 
@@ -109,22 +107,21 @@ final class TailMeter
             !("perigee-flusher".equals(thread.name()) && "sync".equals(step.get(LoadKey.FLUSH)));
     }
 
-    /** The processor time of each other process that is visible, which includes the threads of the kernel. */
-    private Map<String, Long> readOthers()
+    /**
+     * The time in which the cores were not idle, from any origin. Linux measures the idle time, but only samples the
+     * other times. The result includes interrupts and stolen time.
+     */
+    private static long readBusyNs()
     {
-        final Map<String, Long> others = new HashMap<>();
-        for (final String name : Objects.requireNonNullElse(new File("/proc").list(), new String[0]))
+        final String stat = ProcessCosts.text(STAT);
+        final long nowNs = System.nanoTime();
+        int cores = 0;
+        for (int index = stat.indexOf("\ncpu"); index >= 0; index = stat.indexOf("\ncpu", index + 1))
         {
-            final long pid = Character.isDigit(name.charAt(0)) ? Long.parseLong(name) : CostMeter.SELF;
-            final boolean isOther = CostMeter.SELF != pid && !serverPids.contains(pid);
-            final String stat = isOther ? ProcessCosts.text(Path.of("/proc", name, "stat")) : "";
-            if (!stat.isEmpty())
-            {
-                final String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-                others.put(name, NANOS_PER_TICK *
-                    (Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[USER_TIME_FIELD + 1])));
-            }
+            cores++;
         }
-        return others;
+        final String[] fields = stat.split(" ", IDLE_FIELD + 3);
+        return 0 == cores ? 0 : cores * nowNs -
+            NANOS_PER_TICK * (Long.parseLong(fields[IDLE_FIELD]) + Long.parseLong(fields[IDLE_FIELD + 1]));
     }
 }

@@ -326,7 +326,7 @@ final class LoadRun
             }
             final Turn turn = warmUp.next(pair.lengthNs());
             final Measurement.Load load = take(turn);
-            warmUp.add(turn, load.elapsedNs(), load.messages(), load.compilerNs());
+            warmUp.add(turn, load.elapsedNs(), load.messages(), measurement.takeCompilerNs());
         }
         warmUp.addTo(result);
     }

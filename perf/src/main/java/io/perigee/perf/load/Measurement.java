@@ -67,6 +67,7 @@ final class Measurement implements AutoCloseable
     /** The time that the schedules have taken. */
     private double scheduleSeconds;
     private long maxLatenessNs;
+    private long compilerNs;
 
     /** @param received messages that all subscriptions have, the late ones too. */
     Measurement(
@@ -117,13 +118,20 @@ final class Measurement implements AutoCloseable
     Load end()
     {
         elapsedNs = clockNs();
-        final long compilerBeforeNs = costs.compilerNs();
         costs.end();
-        final Load load = new Load(elapsedNs - earlierNs, sent() - sentAtBegin, costs.compilerNs() - compilerBeforeNs);
+        final Load load = new Load(elapsedNs - earlierNs, sent() - sentAtBegin);
         final long milliRate = control.ofPublishers(Count.MILLI_RATE);
         scheduleSeconds += 0 == milliRate ? load.elapsedNs / 1e9 : 1_000.0 * load.messages / milliRate;
         maxLatenessNs = Math.max(maxLatenessNs, control.ofPublishers(Count.MAX_LATENESS_NS));
         return load;
+    }
+
+    /** The processor time of the compilers of all processes since the last call, or since the first load. */
+    long takeCompilerNs()
+    {
+        final long earlier = compilerNs;
+        compilerNs = costs.readCompilerNs();
+        return compilerNs - earlier;
     }
 
     /** End the interval, if it is over. */
@@ -255,7 +263,7 @@ final class Measurement implements AutoCloseable
             timeNs, control.ofPublishers(Count.SETTLED), count, control.ofPublishers(Count.WANTED) - count);
     }
 
-    record Load(long elapsedNs, long messages, long compilerNs)
+    record Load(long elapsedNs, long messages)
     {
     }
 

@@ -86,9 +86,8 @@ public final class RunWatch
         final long seconds = TimeUnit.NANOSECONDS.toSeconds(turnsNs + turn.elapsedNs());
         if (isLong && hasShortTurns() && (turnsNs + turn.elapsedNs()) / PROGRESS_NS > turnsNs / PROGRESS_NS)
         {
-            System.out.printf(Locale.ROOT, "%s%-7s  %d s  %,.0f stored/s  compilers %.2f cores%n", prefix(),
-                phase.name().toLowerCase(Locale.ROOT), seconds, 1e9 * turn.messages() / turn.elapsedNs(),
-                (double)turn.compilerNs() / turn.elapsedNs());
+            System.out.printf(Locale.ROOT, "%s%-7s  %d s  %,.0f stored/s%n", prefix(),
+                phase.name().toLowerCase(Locale.ROOT), seconds, 1e9 * turn.messages() / turn.elapsedNs());
         }
         turnsNs += turn.elapsedNs();
         printedNs = System.nanoTime();

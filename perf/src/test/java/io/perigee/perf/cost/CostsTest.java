@@ -39,16 +39,17 @@ class CostsTest
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void shouldCountWakeUpsAndSendsOnlyDuringTheLoads() throws IOException
+    void shouldCountWakeUpsAndSendsFromTheFirstLoadOn() throws IOException
     {
         try (ChildProcess server = newServer();
             DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
         {
             final CostMeter meter = new CostMeter(
                 new LoadSettings().with(LoadKey.CARRIER, Carrier.UDP).with(LoadKey.SERVER_PIDS, List.of(server.pid())));
+            echo(server);
+            echo(server);
             for (int turn = 0; turn < 2; turn++)
             {
-                echo(server);
                 meter.begin();
                 echo(server);
                 for (int i = 0; i < MESSAGES; i++)

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -22,6 +23,8 @@ public record CpuTimes(double busySeconds, double stolenSeconds, double quotaCor
     /** User, nice, system, irq and softirq. */
     private static final int[] BUSY_COLUMNS = {1, 2, 3, 6, 7};
     private static final int STEAL_COLUMN = 8;
+    private static final Pattern SPACES = Pattern.compile(" +");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
 
     public static CpuTimes read()
     {
@@ -108,7 +111,8 @@ public record CpuTimes(double busySeconds, double stolenSeconds, double quotaCor
 
     private static double number(final String line, final int column)
     {
-        final String[] words = line.split(" +");
-        return column < words.length && words[column].matches("\\d+") ? Double.parseDouble(words[column]) : Double.NaN;
+        final String[] words = SPACES.split(line);
+        return column < words.length && DIGITS.matcher(words[column]).matches() ?
+            Double.parseDouble(words[column]) : Double.NaN;
     }
 }
