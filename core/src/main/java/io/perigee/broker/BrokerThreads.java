@@ -34,7 +34,6 @@ import static io.perigee.broker.config.BrokerContext.THREADING;
 import static io.perigee.platform.idle.WaitPlan.FOLLOW_UP_NS;
 import static io.perigee.platform.idle.WaitPlan.FOREVER;
 import static io.perigee.platform.idle.WaitPlan.LULL_NS;
-import static io.perigee.platform.idle.WaitPlan.MAX_WAIT_NS;
 import static io.perigee.platform.idle.WaitPlan.REST_NS;
 
 /**
@@ -69,7 +68,7 @@ final class BrokerThreads
         this.scheduler = scheduler;
         doorbell = ctx.transport().doorbell();
         final Lull lull = ctx.transport().lull();
-        final WaitPlan async = WaitPlan.every(Math.max(REST_NS, Math.min(MAX_WAIT_NS, ctx.get(FLUSH_INTERVAL))));
+        final WaitPlan async = WaitPlan.every(Math.max(REST_NS, Math.min(LULL_NS, ctx.get(FLUSH_INTERVAL))));
         // A flusher that yields is scheduled last, and takes a core from the kernel threads that complete its force.
         flusher = lull.newWaiter(FlushMode.SYNC != ctx.get(FLUSH_MODE) ? async :
             IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? WaitPlan.SPIN : WaitPlan.LULL, WaitPlan.LULL);
