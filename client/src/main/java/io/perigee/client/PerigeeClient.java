@@ -74,6 +74,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
     private static final long SCRATCH_KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SCRATCH_LOOKUP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ClientContext context;
     private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
@@ -543,14 +544,14 @@ public final class PerigeeClient implements AutoCloseable
         opened.subscriptions(traffic).forEach(traffic::add);
     }
 
-    /** A client with its own counters and no log, whose frequent keep-alives give the compilers that rare branch. */
+    /** A client with its own counters and no log, whose frequent periodic work shows the compilers its branches. */
     private PerigeeClient scratch()
     {
         final PerigeeClient scratch = new PerigeeClient(borrowedContext().monitor(ClientMonitor.withoutLog())
             .set(ClientContext.NAMESPACE, "").set(ClientContext.GAPS, GapPolicy.SKIP)
             .maxInFlight(PolledTraffic.MAX_IN_FLIGHT).clientId(WARM_UP_PREFIX + ClientRuntime.current().processId())
             .set(ClientContext.KEEP_ALIVE_INTERVAL, Math.min(context.keepAliveIntervalNs(), SCRATCH_KEEP_ALIVE_NS))
-            .conclude());
+            .set(ClientContext.ROUTE_INTERVAL, SCRATCH_LOOKUP_NS).conclude());
         if (context.monitor().counters().isWatched())
         {
             scratch.counters();
