@@ -375,7 +375,7 @@ final class LoadRun
                 result.json().put("backlog", backlog)
                     .put("catchUpRate", 0 == late.catchUpNs() ? 0 : round(1e9 * backlog / late.catchUpNs(), 1));
             }
-            started.endInterval();
+            started.endLastInterval();
             measurement = null;
             result.json().set("hostPauseUs", LatencySummary.of(hostPause.histogram()).toJson());
             // The rest takes long, so the other side has its last turn first.

@@ -142,14 +142,20 @@ final class Measurement implements AutoCloseable
             // A late subscription can prolong the measurement.
             intervalNs *= 0 == points.size() % MAX_INTERVALS ? 2 : 1;
             nextIntervalNs = clockNs() + intervalNs;
-            endInterval();
+            endInterval(clockNs());
         }
     }
 
-    /** Take out the latencies and counts since the last call. */
-    void endInterval()
+    /** The last interval ends with the last load, unless late subscriptions have read on. */
+    void endLastInterval()
     {
-        points.add(newPoint(clockNs()));
+        endInterval(0 == step.get(LoadKey.LATE_SUBSCRIBERS) ? elapsedNs : clockNs());
+    }
+
+    /** Take out the latencies and counts since the last call. */
+    private void endInterval(final long timeNs)
+    {
+        points.add(newPoint(timeNs));
         if (null != log)
         {
             log.add(recorder.takeInterval());
