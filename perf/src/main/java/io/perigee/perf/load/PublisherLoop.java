@@ -245,10 +245,14 @@ final class PublisherLoop implements Runnable
         else if (step.isOpenLoop() && step.get(LoadKey.MIDDLE_BURST) > 0)
         {
             load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
+            final long firstLatenessNs = maxLatenessNs;
+            final long firstMilliRate = progress.get(Count.MILLI_RATE);
             // The latency of its messages is only that of their own queue.
             firstTimed = Long.MAX_VALUE;
             load(LoadSettings.MAX_RATE, 0, step.get(LoadKey.MIDDLE_BURST));
             load(rate, step.get(LoadKey.DURATION_NS) / 2, 0);
+            progress.set(Count.MAX_LATENESS_NS, Math.max(firstLatenessNs, maxLatenessNs));
+            progress.set(Count.MILLI_RATE, Math.min(firstMilliRate, progress.get(Count.MILLI_RATE)));
         }
         else
         {

@@ -30,6 +30,8 @@ class LoadInTurnsTest
 
     @TempDir
     private Path directory;
+    /** For which the target refuses its first message. */
+    private long stallNs;
 
     @Test
     void shouldLeaveTheOtherSidesTurnsOutOfItsTime()
@@ -69,6 +71,17 @@ class LoadInTurnsTest
         assertEquals(50, result.number("/sent"));
     }
 
+    @Test
+    void shouldReportAStallBeforeABurstInTheMiddle()
+    {
+        stallNs = 300_000_000;
+
+        final LoadResult result = run(settings.with(LoadKey.RATE, 1_000L).with(LoadKey.WARMUP_NS, 0L)
+            .with(LoadKey.MIDDLE_BURST, 10L));
+
+        assertTrue(result.number("/maxLatenessUs") >= 290_000, result.json()::toString);
+    }
+
     private List<LoadResult> runPair(final LoadSettings load)
     {
         return Turns.run(
@@ -84,7 +97,7 @@ class LoadInTurnsTest
     }
 
     /** Acknowledges at the next poll. */
-    private static final class PromptTarget extends LoadTarget
+    private final class PromptTarget extends LoadTarget
     {
         PromptTarget(final LoadSettings load)
         {
@@ -97,11 +110,13 @@ class LoadInTurnsTest
             return new LoadPublisher()
             {
                 private int offered;
+                private Long firstNs;
 
                 @Override
                 public boolean offer(final DirectBuffer buffer, final int offset, final int length)
                 {
-                    return ++offered > 0;
+                    firstNs = null == firstNs ? System.nanoTime() : firstNs;
+                    return System.nanoTime() - firstNs >= stallNs && ++offered > 0;
                 }
 
                 @Override
