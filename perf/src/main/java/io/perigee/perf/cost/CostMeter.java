@@ -22,8 +22,8 @@ import static io.perigee.perf.scenario.LoadResult.round;
  * Adds up the costs of the servers and of this process over the loads of a measurement. The calling thread conducts
  * the run and wakes every millisecond, so its wake-ups are left out.
  * <p>
- * The threads are read only before the first load and on demand. A side is stopped between its turns, so nothing more
- * is needed. Hundreds of files for each turn would keep the compilers of this process busy during the next turn.
+ * The threads are read only before the first load and on demand. Hundreds of files for each turn would keep the
+ * compilers of this process busy during the next one. A side runs only for moments between its turns.
  */
 public final class CostMeter
 {

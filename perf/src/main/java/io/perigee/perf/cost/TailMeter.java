@@ -84,7 +84,7 @@ final class TailMeter
             if (pids.contains(thread.pid()))
             {
                 compilersNs += thread.isCompiler() ? thread.cpuNs() : 0;
-                backgroundNs += isBackground(thread, elapsedNs) ? thread.cpuNs() : 0;
+                backgroundNs += isBackground(thread, threads, elapsedNs) ? thread.cpuNs() : 0;
             }
         }
         side.put("threadsMs", round(1e3 * backgroundNs / elapsedNs, 2));
@@ -99,11 +99,16 @@ final class TailMeter
         }
     }
 
-    /** The work of the VM thread counts as pauses. With sync flush, messages pass the flusher. */
-    private boolean isBackground(final ThreadCosts thread, final long elapsedNs)
+    /**
+     * The busiest thread of a process and the threads of the load carry messages, also if they mostly sleep. So does
+     * the flusher with sync flush. The work of the VM thread counts as pauses.
+     */
+    private boolean isBackground(final ThreadCosts thread, final Collection<ThreadCosts> all, final long elapsedNs)
     {
         return thread.cpuNs() < MAX_BACKGROUND_CORES * elapsedNs && !thread.isCompiler() &&
-            !"VM Thread".equals(thread.name()) &&
+            all.stream().filter((other) -> other.pid() == thread.pid() && !other.isCompiler())
+            .anyMatch((other) -> other.cpuNs() > thread.cpuNs()) &&
+            !thread.name().startsWith("perf-") && !"VM Thread".equals(thread.name()) &&
             !("perigee-flusher".equals(thread.name()) && "sync".equals(step.get(LoadKey.FLUSH)));
     }
 
