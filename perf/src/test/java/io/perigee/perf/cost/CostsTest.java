@@ -85,6 +85,7 @@ class CostsTest
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldCountAReadAndAWriteForEachEcho()
     {
         try (ChildProcess server = newServer())
@@ -124,6 +125,9 @@ class CostsTest
         for (int i = 0; i < MESSAGES; i++)
         {
             final int lines = server.lines().size();
+            // A server that is preempted after its answer would find the next line without a sleep.
+            server.await(() -> ProcessCosts.text(Path.of("/proc/" + server.pid(), "stat")).contains(") S "),
+                Duration.ofSeconds(20));
             server.send("message");
             server.await(() -> server.lines().size() > lines, Duration.ofSeconds(20));
         }

@@ -44,6 +44,8 @@ class TurnsTest
     private final List<String> turns = new CopyOnWriteArrayList<>();
     private final List<Boolean> wereStoppedAtTheEnd = new CopyOnWriteArrayList<>();
     private final AtomicLong pausedNs = new AtomicLong();
+    private long readNs = System.nanoTime();
+    private long runningNs;
 
     @TempDir
     private Path directory;
@@ -166,7 +168,16 @@ class TurnsTest
                 wereStoppedAtTheEnd.add(!Deadline.after(Duration.ofSeconds(10)).await(() -> !isStopped(servers[side])));
                 servers[side].kill();
             }
-        }, () -> System.nanoTime() + pausedNs.get());
+        }, this::nanoTime);
+    }
+
+    /** A busy machine is no pause for this clock. */
+    private long nanoTime()
+    {
+        final long nowNs = System.nanoTime();
+        runningNs += Math.min(nowNs - readNs, Duration.ofMillis(200).toNanos());
+        readNs = nowNs;
+        return runningNs + pausedNs.get();
     }
 
     private static void await(final BooleanSupplier condition)
