@@ -25,8 +25,10 @@ public final class SystemTopics
     /** Only that broker has this topic, so a client finds the broker without naming it. */
     public static String warmUp(final String brokerName)
     {
-        return WARM_UP_PREFIX + brokerName.substring(0, Math.min(MAX_SUFFIX_LENGTH, brokerName.length()))
-            .replaceAll("[^\\w-]", "_");
+        final String name =
+            brokerName.substring(0, Math.min(MAX_SUFFIX_LENGTH, brokerName.length())).replaceAll("[^\\w-]", "_");
+        final String hash = name.equals(brokerName) ? "" : "%" + Integer.toHexString(brokerName.hashCode());
+        return WARM_UP_PREFIX + name + hash;
     }
 
     /** Index of the group's name in the name of a topic of retries or dead letters; 0 for other topics. */
