@@ -120,7 +120,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
         sessions = load::sessions;
         lullControl = new LullControl(lull, messages, this::prepare);
         usesDoorbell = IdleStrategyKind.YIELD == kind && Source.CLIENTS == source;
-        lull.isWatching(true);
+        lull.startWatching();
         watchedNs = nowNs;
         intervalNs = nowNs;
         intervalPosition = load.position();
@@ -196,7 +196,7 @@ public final class EventLoop implements IdleStrategy, AutoCloseable
     public void close()
     {
         waiter.reset();
-        lull.isWatching(false);
+        lull.stopWatching();
         lull.end();
     }
 

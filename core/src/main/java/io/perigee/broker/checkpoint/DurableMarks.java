@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Writes the durable position to the checkpoint file, so that the next start can tell rot from a torn tail. Each record
- * carries such a mark, too, but none follows the last records: they are covered here when two cycles of housekeeping
- * have found no further force, so within 250 ms.
+ * carries such a mark, too, but none follows the last records. Housekeeping notices the last force in one cycle and
+ * writes the mark in the next, within 250 ms.
  */
 public final class DurableMarks
 {

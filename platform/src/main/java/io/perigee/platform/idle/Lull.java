@@ -66,9 +66,14 @@ public final class Lull
         return isWatching && !isDisabled;
     }
 
-    public void isWatching(final boolean hasHotThread)
+    public void startWatching()
     {
-        isWatching = hasHotThread;
+        isWatching = true;
+    }
+
+    public void stopWatching()
+    {
+        isWatching = false;
     }
 
     /** The hot thread calls it every millisecond, and after each longer sleep. */

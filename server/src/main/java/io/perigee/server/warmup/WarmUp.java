@@ -62,7 +62,7 @@ public final class WarmUp
     {
         realMessages = messageCount;
         seenMessages = messageCount.getAsLong();
-        final long messages = run(true);
+        final long messages = runInScratchDirectory(true);
         if (messages > 0 && !hasRealTraffic)
         {
             // Frees the scratch buffers. Later collections would each copy all that the start has created.
@@ -78,10 +78,10 @@ public final class WarmUp
      */
     public long runOnce()
     {
-        return run(false);
+        return runInScratchDirectory(false);
     }
 
-    private long run(final boolean compiles)
+    private long runInScratchDirectory(final boolean compiles)
     {
         final long limitNs = real.get(PerigeeServerContext.WARM_UP);
         final WarmUpTime time =
@@ -104,7 +104,7 @@ public final class WarmUp
                 return warn(parent + " (java.io.tmpdir) has less than " + MIN_FREE_MIB + " MiB free");
             }
 
-            final long messages = run(directory.path(), compiles, time);
+            final long messages = runTransports(directory.path(), compiles, time);
             if (hasRealTraffic)
             {
                 real.noticeHandler().accept("the warm-up has ended early, so that it does not delay real messages");
@@ -123,7 +123,7 @@ public final class WarmUp
     }
 
     /** With both kinds of link at once, the hot thread would never wait as it does for either alone. */
-    private long run(final Path directory, final boolean compiles, final WarmUpTime time)
+    private long runTransports(final Path directory, final boolean compiles, final WarmUpTime time)
     {
         try (ScratchServers servers = new ScratchServers(real, directory))
         {

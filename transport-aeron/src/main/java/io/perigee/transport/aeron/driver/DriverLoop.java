@@ -188,7 +188,7 @@ final class DriverLoop implements Agent, IdleStrategy
         if (hasClientWork)
         {
             // It preallocates a log buffer in many steps.
-            waiter.idle(1, WaitPlan.NAP);
+            waiter.reset();
             return;
         }
 
@@ -306,7 +306,8 @@ final class DriverLoop implements Agent, IdleStrategy
         hasFullLink = rest.takeFullLink();
         final long countNs = nowNs - countedNs;
         final int eighths = rest.takeEighths(countNs >= REST_NS);
-        busyNs = eighths * REST_NS >= ConductorRest.BUSY_EIGHTHS * Math.max(REST_NS, countNs) ? nowNs : busyNs;
+        final boolean isBusy = eighths * REST_NS >= ConductorRest.BUSY_EIGHTHS * Math.max(REST_NS, countNs);
+        busyNs = isBusy ? nowNs : busyNs;
         countedNs = eighths > 0 || countNs >= REST_NS ? nowNs : countedNs;
         final int visits = sockets.visits();
         if (visits != lastVisits || sockets.isAwaited())

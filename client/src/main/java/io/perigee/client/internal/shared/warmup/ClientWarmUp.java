@@ -31,7 +31,7 @@ public final class ClientWarmUp
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** Seven eighths of the default session timeout, which leaves time for a late keep-alive and for the close. */
     private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(4_375);
-    /** The optimizing compiler takes a method after 5,000 calls. */
+    /** Enough for the optimizing compiler to start on the code that runs once for a message. */
     private static final int MIN_ROUNDS = 48;
     /** No round starts after so many messages, which stay in the broker's log. */
     private static final long MAX_MESSAGES = 150_000;

@@ -296,7 +296,10 @@ public final class PolledTraffic implements WarmUpTraffic
 
     private void awaitAnswers()
     {
-        time.await(() -> poll() >= 0 && 0 == inFlight());
+        for (poll(); 0 != inFlight() && !time.isOver(); poll())
+        {
+            time.pause();
+        }
         if (ErrorCode.OK != refusal)
         {
             throw new PerigeeException(refusal, topic);
