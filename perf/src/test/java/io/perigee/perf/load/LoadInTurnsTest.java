@@ -77,7 +77,7 @@ class LoadInTurnsTest
         stallNs = 300_000_000;
 
         final LoadResult result = run(settings.with(LoadKey.RATE, 1_000L).with(LoadKey.WARMUP_NS, 0L)
-            .with(LoadKey.MIDDLE_BURST, 10L));
+            .with(LoadKey.MIDDLE_BURST, 10));
 
         assertTrue(result.number("/maxLatenessUs") >= 290_000, result.json()::toString);
     }
