@@ -57,10 +57,7 @@ final class TopicCreateRequest extends TopicRequest
     boolean serve()
     {
         final boolean isAutomatic = RequestKind.TOPIC_USE == kind;
-        // The topic of a warm-up belongs to one broker.
-        final int autoQueues =
-            name.startsWith(SystemTopics.WARM_UP_PREFIX) ? 0 : coordinator.ctx.get(AUTO_CREATE_QUEUES);
-        final int queueCount = isAutomatic ? Math.min(maxAutoQueues, autoQueues) : requestedCount;
+        final int queueCount = isAutomatic ? automaticQueueCount() : requestedCount;
         if (!Names.isTopic(name))
         {
             return finish(ErrorCode.TOPIC_NAME_INVALID);
@@ -88,11 +85,19 @@ final class TopicCreateRequest extends TopicRequest
         return end >= 0 || refuseAppend(end);
     }
 
+    /** The topic of a warm-up belongs to one broker, which creates it whatever its settings. */
+    private int automaticQueueCount()
+    {
+        if (name.startsWith(SystemTopics.WARM_UP_PREFIX))
+        {
+            return SystemTopics.warmUp(coordinator.ctx.get(NAME)).equals(name) ? SystemTopics.WARM_UP_QUEUES : 0;
+        }
+        return Math.min(maxAutoQueues, coordinator.ctx.get(AUTO_CREATE_QUEUES));
+    }
+
     /** Whether it is a topic that clients create for themselves. */
     private boolean isOfClients()
     {
-        return 1 == requestedCount && (SystemTopics.REPLY.equals(name) || SystemTopics.TRACE.equals(name)) ||
-            SystemTopics.WARM_UP_QUEUES == requestedCount &&
-            SystemTopics.warmUp(coordinator.ctx.get(NAME)).equals(name);
+        return 1 == requestedCount && (SystemTopics.REPLY.equals(name) || SystemTopics.TRACE.equals(name));
     }
 }

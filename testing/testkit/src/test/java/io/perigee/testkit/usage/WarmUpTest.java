@@ -3,6 +3,7 @@ package io.perigee.testkit.usage;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.StageLatency;
 import io.perigee.client.Subscriber;
@@ -11,6 +12,7 @@ import io.perigee.client.TopicInfo;
 import io.perigee.client.WarmUpResult;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.UserRules;
@@ -27,6 +29,7 @@ import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A client's warm-up leaves no trace in what the application owns, and says why it has not run. */
@@ -177,6 +180,18 @@ class WarmUpTest
 
         client.close();
         assertSkipped(client.warmUp(), "closed");
+    }
+
+    @PerigeeSimulation(replicas = 1, settings = "perigee.broker.admin.token=of-the-operator")
+    void shouldNeedNoTokenOfTheOperator(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            assertEquals(ErrorCode.NOT_AUTHORIZED,
+                assertThrows(PerigeeException.class, () -> admin.createTopic("orders", 1)).code());
+
+            assertComplete(client.warmUp());
+        }
     }
 
     private static void grant(final SimulatedCluster cluster, final String topic)

@@ -97,19 +97,22 @@ public final class ClientWarmUp
         return result();
     }
 
-    /** A broker that does not answer leaves time for the other one. */
+    /**
+     * Without a number of queues the creation needs no administrative right. A broker that does not answer leaves time
+     * for the other one.
+     */
     private boolean tryCreateTopic(final Function<String, Admin> admins, final String broker, final int brokerCount)
     {
         try (Admin admin = admins.apply(broker))
         {
             admin.timeout(time.remaining().dividedBy(1 == brokerCount ? 1 : 2L * brokerCount))
-                .createTopic(SystemTopics.warmUp(broker), SystemTopics.WARM_UP_QUEUES);
+                .createTopic(SystemTopics.warmUp(broker), 0);
             return true;
         }
         catch (final PerigeeException ex)
         {
-            reason = ErrorCode.TOPIC_EXISTS == ex.code() ? reason : ex.describe();
-            return ErrorCode.TOPIC_EXISTS == ex.code();
+            reason = ex.describe();
+            return false;
         }
     }
 
