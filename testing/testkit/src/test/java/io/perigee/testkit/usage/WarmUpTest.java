@@ -194,6 +194,20 @@ class WarmUpTest
         }
     }
 
+    @PerigeeSimulation(topics = "orders:1", brokers = 2, replicas = 1)
+    void shouldPassOverADrainedBroker(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Admin any = client.admin();
+            Admin first = client.admin(any.brokers().getFirst().name()))
+        {
+            first.drainBroker();
+            cluster.advance(Duration.ofSeconds(3));
+
+            assertComplete(client.warmUp());
+        }
+    }
+
     private static void grant(final SimulatedCluster cluster, final String topic)
     {
         cluster.applyPolicy(new Policy(

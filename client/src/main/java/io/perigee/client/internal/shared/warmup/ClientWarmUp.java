@@ -73,7 +73,7 @@ public final class ClientWarmUp
             final List<String> known = kinds.brokers(ownAdmin, context.transport()::mayShareClock, time);
             if (known.isEmpty())
             {
-                throw new PerigeeException(ErrorCode.NO_BROKER, "");
+                throw new PerigeeException(ErrorCode.NO_BROKER, "none accepts messages");
             }
             final List<String> brokers = known.stream()
                 .filter((broker) -> tryCreateTopic(scratchAdmins, broker, known.size())).toList();

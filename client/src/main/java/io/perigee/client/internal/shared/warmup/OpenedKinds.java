@@ -5,6 +5,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.protocol.Permission;
 import io.perigee.transport.BrokerAddress;
 
 import java.time.Duration;
@@ -102,7 +103,10 @@ public final class OpenedKinds
         return kinds.stream().map((kind) -> kind.scratch(traffic)).toList();
     }
 
-    /** The first broker in use on this host, and the first on another one. If none is known, all count as used. */
+    /**
+     * The first broker in use on this host, and the first on another one, of those that accept messages. If none is
+     * known, all count as used.
+     */
     public List<String> brokers(final Admin admin, final Predicate<BrokerAddress> isLocal, final WarmUpTime time)
     {
         final List<BrokerInfo> all = admin.timeout(time.remaining()).brokers();
@@ -121,6 +125,7 @@ public final class OpenedKinds
 
         final Map<Boolean, String> byLocality = new TreeMap<>(Comparator.reverseOrder());
         (used.isEmpty() ? all : used).stream().filter(BrokerInfo::isMaster)
+            .filter((broker) -> Permission.isWritable(broker.permission()))
             .forEach((broker) -> byLocality.putIfAbsent(isLocal.test(broker.address()), broker.name()));
         return List.copyOf(byLocality.values());
     }
