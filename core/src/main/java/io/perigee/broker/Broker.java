@@ -466,7 +466,8 @@ public final class Broker implements AutoCloseable
         writer = new RecordWriter(ctx, commitLog, space, uncommitted, tables.clock);
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final SendPayloads payloads = new SendPayloads(slab, largePayloads);
-        final SendAdmission sends = new SendAdmission(writer, topics, tables.producers, tables.lastValues, payloads);
+        final SendAdmission sends = new SendAdmission(
+            writer, topics, tables.producers, tables.lastValues, payloads, commitLog.retention()::spareBytes);
         final LogSequencer sequencer = new LogSequencer(ctx, stages[0], ring, writer,
             new SendAppenders(ctx.counters(), writer, sends, payloads, features.stepInputs, commitLog.logId()),
             uncommitted, new GroupCommit(flushGate), features.all);

@@ -16,7 +16,10 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.StoragePages;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.DirectBuffer;
+
+import java.util.function.LongSupplier;
 
 import static io.perigee.broker.sequencer.AppendResult.DONE;
 import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
@@ -29,6 +32,7 @@ import static io.perigee.broker.sequencer.AppendResult.REFUSED;
  * <ol>
  * <li>The send is no duplicate from an idempotent producer. A duplicate gets the original result.
  * <li>The sender may write to the topic, the queue exists and is writable, and required slaves keep up.
+ * <li>The scratch messages of a warm-up are within the space that the log can spare.
  * <li>The keys are within the limits of the topic's last values.
  * <li>The log has space for all records of the send.
  * </ol>
@@ -43,12 +47,15 @@ public final class SendAdmission
 {
     /** Length of a record's header, with the extension that holds the producer's id and sequence. */
     static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
+    /** The bytes that a scratch message takes in the log on average, rounded up. */
+    private static final int SCRATCH_LENGTH = 128;
 
     private final RecordWriter writer;
     private final TopicTable topics;
     private final ProducerTable producers;
     private final LastValueKeys lastValues;
     private final SendPayloads payloads;
+    private final LongSupplier spareBytes;
     private TopicQueue target;
     /**
      * The key table of the last admitted message's topic, if that topic keeps the last value of each key; otherwise
@@ -62,8 +69,10 @@ public final class SendAdmission
         final TopicTable topics,
         final ProducerTable producers,
         final LastValueKeys lastValues,
-        final SendPayloads payloads)
+        final SendPayloads payloads,
+        final LongSupplier spareBytes)
     {
+        this.spareBytes = spareBytes;
         this.writer = writer;
         this.topics = topics;
         this.producers = producers;
@@ -302,7 +311,7 @@ public final class SendAdmission
 
         target = null == topic ? null : topic.queue(event.queueId);
         targetKeys = lastValues.topic(event.topicId);
-        event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND : targetStatus()).status();
+        event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND : targetStatus(event.session.isScratch)).status();
         if (null != target)
         {
             event.session.activity.onTopic(event.topicId);
@@ -311,11 +320,16 @@ public final class SendAdmission
         return ErrorCode.OK.status() == event.status;
     }
 
-    private ErrorCode targetStatus()
+    private ErrorCode targetStatus(final boolean isScratch)
     {
         if (null == target)
         {
             return ErrorCode.QUEUE_NOT_FOUND;
+        }
+        if (isScratch && target.nextAppendOffset - target.consumeQueue().minOffset() >=
+            spareBytes.getAsLong() / (SystemTopics.WARM_UP_QUEUES * SCRATCH_LENGTH))
+        {
+            return ErrorCode.NO_SPARE_SPACE;
         }
         return areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus();
     }

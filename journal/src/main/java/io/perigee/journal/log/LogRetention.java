@@ -30,6 +30,7 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 public final class LogRetention
 {
     private static final int URGENT_DIVISOR = 10;
+    private static final int SPARE_DIVISOR = 100;
     private static final int SEGMENTS_PER_CHECK = 64;
     /** A kill takes back the running time since the last write of the file: about a hundredth of the retention. */
     private static final int WRITES_PER_RETENTION = 100;
@@ -210,6 +211,12 @@ public final class LogRetention
     public boolean isDiskLow()
     {
         return isDiskLow;
+    }
+
+    /** The space for scratch messages: a hundredth of the longest log, or 0 on a disk that is low. Any agent. */
+    public long spareBytes()
+    {
+        return isDiskLow ? 0 : policy.capacityBytes(diskUsedBytes, diskFreeBytes) / SPARE_DIVISOR;
     }
 
     /** Whether the disk was too full for messages at the last check, although there is some space. Any agent. */

@@ -93,6 +93,12 @@ final class RetentionPolicy
             Reason.DISK : Reason.NONE;
     }
 
+    /** The longest log that the limit of its length and the file system allow. */
+    long capacityBytes(final long usedBytes, final long availableBytes)
+    {
+        return Math.min(lengthBytes > 0 ? lengthBytes : Long.MAX_VALUE, usedBytes + availableBytes);
+    }
+
     /** Whether the disk is so full that it should be checked more often. */
     boolean isUrgent(final long usedBytes, final long availableBytes)
     {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -205,6 +206,22 @@ class WarmUpTest
             cluster.advance(Duration.ofSeconds(3));
 
             assertComplete(client.warmUp());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1, settings = "perigee.journal.retention.length=16m")
+    void shouldLeaveTheSpaceOfTheLogToRealMessages(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext()))
+        {
+            assertComplete(client.warmUp());
+
+            final List<WarmUpResult> results = Stream.generate(client::warmUp).limit(30).toList();
+
+            assertSkipped(results.getLast(), ErrorCode.NO_SPARE_SPACE.label());
+            assertTrue(results.stream().mapToLong(WarmUpResult::messageCount).sum() < 2_000, results::toString);
+            shop.send("still accepted");
         }
     }
 
