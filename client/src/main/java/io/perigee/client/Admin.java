@@ -596,6 +596,10 @@ public interface Admin extends AutoCloseable
      */
     AdminRequest requestCreateTopic(String topic, int queueCount);
 
+    /** Describe a topic. The broker creates it if it does so at a first use, which needs no administrative right. */
+    @Internal
+    TopicInfo useTopic(String topic);
+
     /**
      * Send a request to create a topic with one queue for the client's internal use, without waiting for the answer. If
      * the client lacks the right to create topics, the topic is requested through the broker's automatic topic creation

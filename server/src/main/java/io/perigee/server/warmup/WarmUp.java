@@ -84,8 +84,8 @@ public final class WarmUp
     private long runInScratchDirectory(final boolean compiles)
     {
         final long limitNs = real.get(PerigeeServerContext.WARM_UP);
-        final WarmUpTime time =
-            new WarmUpTime(SystemNanoClock.INSTANCE, limitNs, () -> hasRealTraffic || isCancelled.getAsBoolean());
+        final WarmUpTime time = new WarmUpTime(
+            SystemNanoClock.INSTANCE, () -> limitNs, () -> hasRealTraffic || isCancelled.getAsBoolean());
         if (0 == limitNs)
         {
             return 0;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -62,6 +63,7 @@ public final class CallGuard
     private volatile FaultReporter reporter = FaultReporter.NONE;
     private volatile boolean isClosed;
     private volatile boolean isShared;
+    private volatile boolean mayRest;
     private volatile Sender sender;
     /** The closing thread, while it keeps the calls of others from starting. Set under the monitor's lock. */
     private volatile Thread taker;
@@ -77,13 +79,21 @@ public final class CallGuard
     private int topicId;
     private int queueId;
     private long queueOffset;
-    /** Only the monitor's thread uses the last two fields. */
-    private long checkedProgress;
+    /** Only the monitor's thread writes the last three fields. */
+    private volatile long checkedProgress;
     private long stalledChecks;
+    private volatile long idleChecks;
 
     public CallGuard(final ClientMonitor monitor)
     {
         this.monitor = monitor;
+    }
+
+    /** For an object that loses nothing when its session expires between two calls. */
+    public CallGuard resting()
+    {
+        mayRest = true;
+        return this;
     }
 
     /** Log the object's slow calls. An object that is a part of another one has no reporter. */
@@ -317,10 +327,22 @@ public final class CallGuard
         return isClosed && !isInUse();
     }
 
+    /**
+     * The time without a call so far, rounded up to the interval of the checks. The result returns that time until the
+     * next call, and 0 afterwards. It is 0 from the start for an object that may rest.
+     */
+    LongSupplier idleNs()
+    {
+        final long seen = (long)PROGRESS.getVolatile(this);
+        final long idleNs = (seen == checkedProgress ? idleChecks + 2 : 1) * ClientMonitor.CHECK_INTERVAL_NS;
+        return () -> mayRest || isClosed || seen != (long)PROGRESS.getVolatile(this) ? 0 : idleNs;
+    }
+
     void check()
     {
         final long current = (long)PROGRESS.getVolatile(this);
         stalledChecks = current == checkedProgress && FREE != user.get() ? stalledChecks + 1 : 0;
+        idleChecks = current == checkedProgress ? idleChecks + 1 : 0;
         checkedProgress = current;
         if (SLOW_CHECKS == stalledChecks && FaultReporter.NONE != reporter)
         {

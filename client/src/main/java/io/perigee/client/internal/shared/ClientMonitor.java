@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +74,27 @@ public final class ClientMonitor
             guard.check();
         }
         flush();
+    }
+
+    /**
+     * Watch the objects that nothing polls now. The result returns the longest time for which one of them had been idle
+     * before this call, rounded up; 0 when all have been polled since.
+     *
+     * @param timeoutNs of the sessions. An object that has been idle for longer has no session to lose.
+     */
+    public LongSupplier watchIdleObjects(final long timeoutNs)
+    {
+        final LongSupplier[] objects = Arrays.stream(guards).map(CallGuard::idleNs)
+            .filter((idleNs) -> idleNs.getAsLong() <= timeoutNs + 2 * CHECK_INTERVAL_NS).toArray(LongSupplier[]::new);
+        return () ->
+        {
+            long longestNs = 0;
+            for (final LongSupplier idleNs : objects)
+            {
+                longestNs = Math.max(longestNs, idleNs.getAsLong());
+            }
+            return longestNs;
+        };
     }
 
     /** @param signal makes one thread call {@link #runTasks()} soon. */

@@ -77,7 +77,7 @@ class WarmUpTest
             {
                 admin.createTopic("orders", 1);
             }
-            client.addPublisher("orders", 0).awaitConnected(TIMEOUT);
+            client.addPublisher("orders", 0);
             client.addSubscriber(new Subscription().topic("missing"));
             // The route of a new topic is incomplete at first.
             cluster.advance(Duration.ofSeconds(3));
@@ -222,6 +222,43 @@ class WarmUpTest
             assertSkipped(results.getLast(), ErrorCode.NO_SPARE_SPACE.label());
             assertTrue(results.stream().mapToLong(WarmUpResult::messageCount).sum() < 2_000, results::toString);
             shop.send("still accepted");
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", brokers = 2, replicas = 1)
+    void shouldEndBeforeTheSessionsOfItsCallerExpire(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin any = client.admin())
+        {
+            final String other = any.brokers().getLast().name();
+            final Publisher publisher = client.addIdempotentPublisher("orders", other, 0);
+            final Subscriber subscriber = client.addSubscriber(new Subscription().topic("orders").broker(other));
+            publisher.awaitConnected(TIMEOUT);
+            subscriber.awaitConnected(TIMEOUT);
+            cluster.advance(Duration.ofMillis(3_900));
+
+            final WarmUpResult result = client.warmUp();
+
+            assertSkipped(result, "would have lost its session");
+            cluster.poll(client, () -> publisher.poll() + subscriber.poll((it) -> calls.add(it.queueOffset()), 10));
+            cluster.await(() -> publisher.offer(BODY, 0, 8) > 0);
+            cluster.await(() -> !calls.isEmpty());
+            assertEquals(0, client.counters().reconnects());
+            assertComplete(client.warmUp());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldNotHurryForAnAdminOrForASessionThatHasExpired(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            client.addPublisher("orders", 0).awaitConnected(TIMEOUT);
+            cluster.advance(Duration.ofSeconds(6));
+            admin.listTopics();
+            cluster.advance(Duration.ofSeconds(4));
+
+            assertComplete(client.warmUp());
         }
     }
 

@@ -87,7 +87,7 @@ public final class DefaultAdmin implements Admin
     {
         this(context, new CallSession(context, brokerName, brokerId, () -> {}, DefaultAdmin::onSessionEnded),
             new MessageSearches(context, brokerName, subscribers), !brokerName.isEmpty(),
-            new CallGuard(context.monitor()), Guard.NONE);
+            new CallGuard(context.monitor()).resting(), Guard.NONE);
     }
 
     private DefaultAdmin(
@@ -127,6 +127,13 @@ public final class DefaultAdmin implements Admin
             checkCreation(topic);
         }
         return forceCreateTopic(topic, queueCount);
+    }
+
+    @Override
+    public TopicInfo useTopic(final String topic)
+    {
+        return calls.get(
+            TopicCalls.create(topic, TopicCalls.AUTOMATIC, 0), topic, connection.needs(Right.WRITE, topic));
     }
 
     void checkCreation(final String topic)

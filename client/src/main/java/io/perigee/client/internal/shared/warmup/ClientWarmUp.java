@@ -3,11 +3,13 @@ package io.perigee.client.internal.shared.warmup;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.TopicInfo;
 import io.perigee.client.WarmUpResult;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.platform.host.CompilerWatch;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.SystemTopics;
 import org.agrona.CloseHelper;
 
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * One warm-up of a client, in the calling thread:
@@ -29,8 +32,10 @@ import java.util.function.Function;
 public final class ClientWarmUp
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
-    /** Seven eighths of the default session timeout, which leaves time for a late keep-alive and for the close. */
-    private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(4_375);
+    /** The close takes the rest of 5 s on a busy machine. */
+    private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(4_200);
+    private static final String NOT_POLLED =
+        "a publisher or subscriber would have lost its session. Poll it just before the call, or from another thread.";
     /** Enough for the optimizing compiler to start on the code that runs once for a message. */
     private static final int MIN_ROUNDS = 48;
     /** No round starts after so many messages, which stay in the broker's log. */
@@ -38,6 +43,7 @@ public final class ClientWarmUp
 
     private final List<WarmUpTraffic> traffics = new ArrayList<>();
     private final ClientContext context;
+    private final LongSupplier idleNs;
     private final WarmUpTime time;
     /** Why a part was skipped; empty if none was. */
     private String reason = "";
@@ -53,8 +59,8 @@ public final class ClientWarmUp
     public ClientWarmUp(final ClientContext context)
     {
         this.context = context;
-        time = new WarmUpTime(
-            context.nanoClock(), Math.min(MAX_NS, context.sessionTimeoutNs() / 8 * 7), context.monitor()::isClosed);
+        idleNs = context.monitor().watchIdleObjects(context.sessionTimeoutNs());
+        time = new WarmUpTime(context.nanoClock(), this::limitNs, context.monitor()::isClosed);
     }
 
     /**
@@ -69,18 +75,20 @@ public final class ClientWarmUp
         final long outer = guard.enter();
         try (ownAdmin)
         {
-            final CompilerWatch compilers = ClientRuntime.current().prepareCompilers();
-            final List<String> known = kinds.brokers(ownAdmin, context.transport()::mayShareClock, time);
-            if (known.isEmpty())
+            if (time.isOver())
             {
-                throw new PerigeeException(ErrorCode.NO_BROKER, "none accepts messages");
+                reason = NOT_POLLED;
             }
-            final List<String> brokers = known.stream()
-                .filter((broker) -> tryCreateTopic(scratchAdmins, broker, known.size())).toList();
-            if (!brokers.isEmpty())
+            else
             {
-                opener.open(brokers, time, traffics);
-                runRounds(compilers);
+                final CompilerWatch compilers = ClientRuntime.current().prepareCompilers();
+                final List<String> brokers =
+                    choose(kinds.brokers(ownAdmin, context.transport()::mayShareClock, time), scratchAdmins);
+                if (!brokers.isEmpty())
+                {
+                    opener.open(brokers, time, traffics);
+                    runRounds(compilers);
+                }
             }
         }
         catch (final RuntimeException ex)
@@ -97,16 +105,32 @@ public final class ClientWarmUp
         return result();
     }
 
-    /**
-     * Without a number of queues the creation needs no administrative right. A broker that does not answer leaves time
-     * for the other one.
-     */
-    private boolean tryCreateTopic(final Function<String, Admin> admins, final String broker, final int brokerCount)
+    /** The first broker of each group that accepts scratch messages. */
+    private List<String> choose(final List<List<String>> groups, final Function<String, Admin> admins)
+    {
+        if (groups.isEmpty())
+        {
+            throw new PerigeeException(ErrorCode.NO_BROKER, "");
+        }
+        // A broker that does not answer leaves time for the others.
+        final int parts = 1 == groups.stream().mapToInt(List::size).sum() ? 1 : 4;
+        final List<String> chosen = groups.stream().flatMap((group) -> group.stream().distinct()
+            .limit(parts).filter((broker) -> tryUseTopic(admins, broker, parts)).findFirst().stream()).toList();
+        reason = chosen.size() == groups.size() ? "" : reason;
+        return chosen;
+    }
+
+    /** @param parts of the remaining time, of which the broker gets one. */
+    private boolean tryUseTopic(final Function<String, Admin> admins, final String broker, final int parts)
     {
         try (Admin admin = admins.apply(broker))
         {
-            admin.timeout(time.remaining().dividedBy(1 == brokerCount ? 1 : 2L * brokerCount))
-                .createTopic(SystemTopics.warmUp(broker), 0);
+            final TopicInfo topic =
+                admin.timeout(time.remaining().dividedBy(parts)).useTopic(SystemTopics.warmUp(broker));
+            if (!Permission.isWritable(topic.permission()))
+            {
+                throw new PerigeeException(ErrorCode.BROKER_DRAINED, broker);
+            }
             return true;
         }
         catch (final PerigeeException ex)
@@ -134,6 +158,13 @@ public final class ClientWarmUp
         }
     }
 
+    /** A quarter of the session timeout is left for the age of the last keep-alive, the close, and the next poll. */
+    private long limitNs()
+    {
+        final long longestIdleNs = idleNs.getAsLong();
+        return 0 == longestIdleNs ? MAX_NS : Math.min(MAX_NS, context.sessionTimeoutNs() / 4 * 3 - longestIdleNs);
+    }
+
     private long storedCount()
     {
         return traffics.stream().mapToLong(WarmUpTraffic::storedCount).sum();
@@ -141,7 +172,15 @@ public final class ClientWarmUp
 
     private WarmUpResult result()
     {
-        final String cause = time.isCancelled() ? "it was interrupted, or its client was closed." : reason;
+        String cause = reason;
+        if (time.isCancelled())
+        {
+            cause = "it was interrupted, or its client was closed.";
+        }
+        else if (!reason.isEmpty() && time.isOver() && limitNs() < MAX_NS / 2)
+        {
+            cause = NOT_POLLED;
+        }
         final String skipped = cause.isEmpty() ? "" :
             "The warm-up " + (0 == storedCount() ? "has not run" : "is incomplete") +
             ", so the first messages are slower: " + cause;

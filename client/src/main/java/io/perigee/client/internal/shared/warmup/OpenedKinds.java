@@ -5,19 +5,18 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.TopicFilter;
-import io.perigee.protocol.Permission;
 import io.perigee.transport.BrokerAddress;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The kinds of publishers and subscribers that a client has opened, as far as they run different code, and their
@@ -103,11 +102,8 @@ public final class OpenedKinds
         return kinds.stream().map((kind) -> kind.scratch(traffic)).toList();
     }
 
-    /**
-     * The first broker in use on this host, and the first on another one, of those that accept messages. If none is
-     * known, all count as used.
-     */
-    public List<String> brokers(final Admin admin, final Predicate<BrokerAddress> isLocal, final WarmUpTime time)
+    /** The brokers in use on this host, and those on others; no list is empty. If none is known, all count as used. */
+    public List<List<String>> brokers(final Admin admin, final Predicate<BrokerAddress> isLocal, final WarmUpTime time)
     {
         final List<BrokerInfo> all = admin.timeout(time.remaining()).brokers();
         final List<BrokerInfo> used = new ArrayList<>();
@@ -123,11 +119,10 @@ public final class OpenedKinds
             }
         }
 
-        final Map<Boolean, String> byLocality = new TreeMap<>(Comparator.reverseOrder());
-        (used.isEmpty() ? all : used).stream().filter(BrokerInfo::isMaster)
-            .filter((broker) -> Permission.isWritable(broker.permission()))
-            .forEach((broker) -> byLocality.putIfAbsent(isLocal.test(broker.address()), broker.name()));
-        return List.copyOf(byLocality.values());
+        final Map<Boolean, List<String>> byLocality = (used.isEmpty() ? all : used).stream()
+            .filter(BrokerInfo::isMaster).collect(Collectors.partitioningBy((broker) -> isLocal.test(broker.address()),
+            Collectors.mapping(BrokerInfo::name, Collectors.toList())));
+        return Stream.of(byLocality.get(true), byLocality.get(false)).filter((names) -> !names.isEmpty()).toList();
     }
 
     /** A topic may be created later, or have a broker that is away. */

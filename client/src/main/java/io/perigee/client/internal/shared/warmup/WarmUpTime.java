@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The end and the pauses of a warm-up. It sleeps instead of polling, which leaves the cores to the compilers.
@@ -21,10 +22,11 @@ public final class WarmUpTime
     private final Condition never = lock.newCondition();
     private final NanoClock clock;
     private final long startNs;
-    private final long limitNs;
+    private final LongSupplier limitNs;
     private final BooleanSupplier isCancelled;
 
-    public WarmUpTime(final NanoClock clock, final long limitNs, final BooleanSupplier isCancelled)
+    /** @param limitNs from the start; it may change. */
+    public WarmUpTime(final NanoClock clock, final LongSupplier limitNs, final BooleanSupplier isCancelled)
     {
         this.clock = clock;
         this.limitNs = limitNs;
@@ -40,7 +42,7 @@ public final class WarmUpTime
 
     public boolean isOver()
     {
-        return clock.nanoTime() - startNs >= limitNs || isCancelled();
+        return clock.nanoTime() - startNs >= limitNs.getAsLong() || isCancelled();
     }
 
     public Duration elapsed()
@@ -51,7 +53,7 @@ public final class WarmUpTime
     /** At least a millisecond, so that it can be a timeout. */
     public Duration remaining()
     {
-        return Duration.ofMillis(Math.max(1, Duration.ofNanos(limitNs).minus(elapsed()).toMillis()));
+        return Duration.ofMillis(Math.max(1, Duration.ofNanos(limitNs.getAsLong()).minus(elapsed()).toMillis()));
     }
 
     /** Sleep for long enough that the next message travels alone. */
