@@ -40,7 +40,7 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
     private static final int[] LENGTHS = {16, 24, 100, 16, 40};
     private static final int BURST = 64;
     /** A synchronous send waits for an fsync, so most sends are asynchronous. */
-    private static final int STEPS_PER_SYNC_SEND = 4;
+    private static final int STEPS_PER_SYNC_SEND = 16;
     private static final MessageQueueSelector BY_HASH = new SelectMessageQueueByHash();
 
     private final DefaultMQProducer producer = new DefaultMQProducer(SystemTopics.WARM_UP_PREFIX);

@@ -36,8 +36,10 @@ public final class ClientWarmUp
     private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(4_200);
     private static final String NOT_POLLED =
         "a publisher or subscriber would have lost its session. Poll it just before the call, or from another thread.";
-    /** Enough for the optimizing compiler to start on the code that runs once for a message. */
+    /** Enough for the code that runs once for a message, even if the compilers seem quiet. */
     private static final int MIN_ROUNDS = 48;
+    /** With fewer, the optimizing compiler has not even started on that code. */
+    private static final long MIN_MESSAGES = 5_000;
     /** No round starts after so many messages, which stay in the broker's log. */
     private static final long MAX_MESSAGES = 150_000;
 
@@ -151,7 +153,7 @@ public final class ClientWarmUp
             traffics.get(count % traffics.size()).round(count / traffics.size());
             count++;
         }
-        if (count < minRounds)
+        if (count < minRounds && storedCount() < MIN_MESSAGES)
         {
             reason = "only " + storedCount() + " messages have passed in " + time.elapsed().toMillis() +
                 " ms. Check the broker's disk, the network and the load of this machine.";
