@@ -177,7 +177,7 @@ class WarmUpTest
         Thread.currentThread().interrupt();
         final WarmUpResult interrupted = client.warmUp();
         assertTrue(Thread.interrupted());
-        assertSkipped(interrupted, "interrupted");
+        assertSkipped(interrupted, "it was interrupted, or its client was closed");
 
         client.close();
         assertSkipped(client.warmUp(), "closed");
