@@ -4,6 +4,7 @@ import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.WarmUpResult;
+import io.perigee.protocol.ErrorCode;
 
 /**
  * Jobs that warm up and end. Under any fault the call returns in time and throws nothing, and the other workloads check
@@ -41,7 +42,8 @@ final class WarmingUp extends Workload
             {
                 final WarmUpResult result = client.warmUp();
                 checker.require(!result.isComplete() || result.messageCount() > 0, Verdict.SILENT, result::toString);
-                progress += result.isComplete() ? 1 : 0;
+                // A short log has no space to spare, so there the refusal is the right result.
+                progress += result.isComplete() || result.skipped().contains(ErrorCode.NO_SPARE_SPACE.label()) ? 1 : 0;
             }
         }
     }
