@@ -204,6 +204,11 @@ class PerigeeTarget extends LoadTarget
     @Override
     void warmUp()
     {
+        // A warm-up covers only the kinds of subscribers that the client has opened.
+        if (settings.get(LoadKey.LATE_SUBSCRIBERS) > 0)
+        {
+            client.addSubscriber(subscription(0, 0, 1)).close();
+        }
         report(client.warmUp());
     }
 
