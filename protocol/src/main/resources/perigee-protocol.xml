@@ -31,8 +31,8 @@
     </composite>
     <composite name="sendHead" description="Follows the sequence in the first frame of each send">
       <type name="bornTimestampMs" primitiveType="int64"/>
-      <type name="producerId" primitiveType="int64" description="0 if the producer is not idempotent, and for a step with inputs"/>
-      <type name="producerSequence" primitiveType="int64" description="Of the first message"/>
+      <type name="producerId" primitiveType="int64" description="0 if the producer is not idempotent, and for a step with inputs; -3 for a feed"/>
+      <type name="producerSequence" primitiveType="int64" description="Of the first message; the position of a feed"/>
       <type name="producerEpoch" primitiveType="int32"/>
       <type name="isRepeated" primitiveType="int32" description="1: an earlier session may have carried this send"/>
       <type name="payloadLengthBytes" primitiveType="int32" description="Of all parts together"/>
@@ -560,6 +560,47 @@
       <field name="recordLengthBytes" id="11" type="int32"/>
       <data name="topicName" id="12" type="text"/>
       <data name="groupName" id="13" type="text"/>
+    </group>
+  </sbe:message>
+
+  <sbe:message name="FeedRequest" id="170" description="Starts, resumes or closes an instance of a feed, or deletes its name; answered by FeedReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="instanceId" id="3" type="int64" description="Chosen at random by the instance; 0 to delete the name"/>
+    <field name="position" id="4" type="int64" description="The last one that the broker has confirmed to this instance"/>
+    <field name="epoch" id="5" type="int32" description="Of the instance; 0 before its first FeedReply"/>
+    <field name="isClosing" id="8" type="int32" description="1: close the instance that this session has opened"/>
+    <data name="feedName" id="6" type="text"/>
+    <data name="topicName" id="7" type="text" description="A topic that the feed writes; empty to delete the name"/>
+  </sbe:message>
+
+  <sbe:message name="FeedReply" id="171" description="Follows the answers to all earlier sends of the session">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="position" id="4" type="int64" description="The last stored one; 0 for none"/>
+    <field name="epoch" id="5" type="int32"/>
+    <field name="status" id="6" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="FeedQuery" id="172" description="Lists the feeds by name; answered by FeedList">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <data name="afterName" id="3" type="text" description="Empty to start with the first feed"/>
+  </sbe:message>
+
+  <sbe:message name="FeedList" id="173" description="As many feeds as fit the frame">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="status" id="4" type="int32"/>
+    <field name="hasMore" id="5" type="int32" description="1: further feeds follow"/>
+    <group name="rows" id="6" dimensionType="groupSizeEncoding">
+      <field name="position" id="7" type="int64"/>
+      <field name="sinceTimestampMs" id="8" type="int64" description="Store time of its last status"/>
+      <field name="epoch" id="9" type="int32"/>
+      <field name="state" id="10" type="int32" description="1 open, 2 closed, 3 lost"/>
+      <data name="feedName" id="11" type="text"/>
     </group>
   </sbe:message>
 

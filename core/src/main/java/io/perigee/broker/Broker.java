@@ -467,7 +467,8 @@ public final class Broker implements AutoCloseable
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final SendPayloads payloads = new SendPayloads(slab, largePayloads);
         final SendAdmission sends = new SendAdmission(
-            writer, topics, tables.producers, tables.lastValues, payloads, commitLog.retention()::spareBytes);
+            writer, topics, tables.producers, tables.feeds, tables.lastValues, payloads,
+            commitLog.retention()::spareBytes);
         final LogSequencer sequencer = new LogSequencer(ctx, stages[0], ring, writer,
             new SendAppenders(ctx.counters(), writer, sends, payloads, features.stepInputs, commitLog.logId()),
             uncommitted, new GroupCommit(flushGate), features.all);

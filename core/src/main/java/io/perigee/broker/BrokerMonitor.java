@@ -2,6 +2,7 @@ package io.perigee.broker;
 
 import io.perigee.broker.append.AppendBudget;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.feed.Feed;
 import io.perigee.broker.group.CommittedOffset;
 import io.perigee.broker.group.FailedMessageCounts;
 import io.perigee.broker.group.Group;
@@ -263,6 +264,15 @@ public final class BrokerMonitor
     public List<ServiceMonitor.State> services()
     {
         return isLeading() ? services.read() : List.of();
+    }
+
+    /** None at a slave or follower, so that each feed has one series. */
+    public void feeds(final Feed.Rows rows)
+    {
+        if (isLeading())
+        {
+            tables.feeds.forEach(rows);
+        }
     }
 
     public int openTransactions()

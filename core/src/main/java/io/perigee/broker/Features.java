@@ -9,6 +9,7 @@ import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.connection.ConnectionTable;
+import io.perigee.broker.feed.FeedCoordinator;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.group.StepOffsets;
 import io.perigee.broker.lastvalue.LastValuesRequest;
@@ -73,6 +74,7 @@ final class Features
         this.writer = writer;
         this.uncommitted = uncommitted;
         tables.lastValues.commitPosition(ctx.positions().commit()::get);
+        tables.feeds.commitPosition(ctx.positions().commit()::get);
         writer.tableSpace().rowCounts(tables::rowCount);
         loader = new RecordLoader(ctx, log);
         timerLoader = new TimerLoader(ctx, log, tables.timers);
@@ -97,7 +99,8 @@ final class Features
         connections = new ConnectionTable(tables.groups, ctx.epochClock());
         all = List.of(new PolicyWithdrawal(ctx, log, writer),
             groups, topics, retries, drain, searches, timers, transactions, snapshotCopies, connections,
-            new PlacementCoordinator(ctx, writer, tables.placements, topics, log.logId()));
+            new PlacementCoordinator(ctx, writer, tables.placements, topics, log.logId()),
+            new FeedCoordinator(writer, uncommitted, tables.feeds, tables.topics, topics, tables.lastValues));
     }
 
     SendKind.All sendKinds()

@@ -3,6 +3,7 @@ package io.perigee.broker;
 import io.perigee.broker.access.PolicyTable;
 import io.perigee.broker.append.ClockTable;
 import io.perigee.broker.config.RowCost;
+import io.perigee.broker.feed.FeedTable;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.lastvalue.LastValueTable;
@@ -16,6 +17,7 @@ import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.protocol.access.SystemTopics;
 
 /** One instance of each replicated table. */
 final class Tables
@@ -24,6 +26,7 @@ final class Tables
     final MembersTable members = new MembersTable();
     final PolicyTable policy = new PolicyTable();
     final PlacementTable placements = new PlacementTable();
+    final FeedTable feeds = new FeedTable();
     final ProducerTable producers;
     final TopicTable topics;
     final GroupTable groups;
@@ -46,12 +49,13 @@ final class Tables
     {
         producers = new ProducerTable((int)(producersShare * ProducerTable.MAX_SENDS));
         topics = new TopicTable(consumeQueues, isServed);
+        lastValues.feedsTopic((topicId) -> SystemTopics.FEEDS.equals(topics.nameOf(topicId)));
         groups = new GroupTable(topics);
         oldRetries = new OldRetryTable(topics);
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
         all = new Metadata(versions, clock, members, topics, groups, producers, oldRetries, timers, transactions,
-            isServed ? lastValues : new LastValueTable(), policy, placements);
+            isServed ? lastValues : new LastValueTable(), policy, placements, feeds);
     }
 
     /** The rows that take heap, or will at their commit. The sequencer only. */

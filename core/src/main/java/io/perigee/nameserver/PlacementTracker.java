@@ -143,7 +143,7 @@ final class PlacementTracker
 
     /**
      * A topic that another log had is lost, not deleted: its keys wait until an operator creates it there again. The
-     * topics whose names start with '%' have no keys, and are created when they are needed.
+     * topics whose names start with '%' place no keys at brokers, and are created when they are needed.
      */
     private static boolean isDeleted(final Placement placement, final BrokerEntry master)
     {

@@ -231,7 +231,7 @@ public enum ErrorCode
     SEARCH_BUSY(2012, "the broker has reached its limit of 16 open searches", "Search again in a moment."),
     /** The key index is not complete yet. */
     INDEX_NOT_READY(2013, "the broker is still rebuilding its key index", "Search again in a moment."),
-    /** A later epoch of the producer has sent messages. */
+    /** A later epoch of the producer has sent messages, or another instance of the feed has started. */
     PRODUCER_REPLACED(2014, "another instance of the producer has taken over", "Stop this one."),
     /** An administrator has ended the session. */
     DISCONNECTED(2015, "an administrator has disconnected the client",
@@ -306,6 +306,33 @@ public enum ErrorCode
     SHARED_STREAM_SILENT(2081, "the shared stream of the broker does not reach this host",
         "No message is lost, because the broker sends this host a further stream. Check the firewall and the " +
         "network with perigee doctor."),
+
+    /** The feed's name is not allowed. */
+    FEED_NAME_INVALID(2090, "the feed name is not valid", "Use 1 to 120 letters, digits, '%', '|', '-' and '_'."),
+    /** The broker has no feed of this name. */
+    FEED_NOT_FOUND(2091, "the broker has no such feed",
+        "Check its name with 'perigee feeds'. If it was deleted, or a restore has removed it, its next start has " +
+        "the position 0."),
+    /** The user who has started a feed first owns its name. */
+    FEED_OF_OTHER_USER(2092, "the feed name belongs to another user",
+        "Run the feed as that user, or choose another name. A new or deleted name starts at the position 0."),
+    /** An open feed cannot be deleted. */
+    FEED_IN_USE(2093, "the feed is open", "Stop it first."),
+    /** The broker has reached its limit of feed names. */
+    TOO_MANY_FEEDS(2094, "the broker has 4096 feed names, or this user has 3072",
+        "Delete names that are no longer used with 'perigee feeds delete NAME'."),
+    /** An instance has offered a position below its last one, or below 1. */
+    FEED_POSITION_INVALID(2095, "the positions of a feed must start at 1 or more, and rise",
+        "The message is not sent. If the source has started its numbers again, use a new name, such as one for " +
+        "each day."),
+    /** A restore, a promotion or a power loss has removed messages of a running instance. */
+    FEED_POSITION_LOST(2096, "the broker no longer has all that it has confirmed to this feed",
+        "Start the feed again. It continues after the last message that the broker has."),
+    /** The client handles this code by itself. */
+    FEED_HELD(2097, "the feed must resume before it sends again", "Resume the feed, and repeat its unanswered sends."),
+    /** A client has sent to the topic of the feeds' statuses, or tried to change it. */
+    FEED_TOPIC_RESERVED(2098, "only the broker writes or changes the topic %FEEDS%",
+        "Use another topic. To remove a feed, run 'perigee feeds delete NAME'."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

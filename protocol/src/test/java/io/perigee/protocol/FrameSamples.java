@@ -37,6 +37,7 @@ final class FrameSamples
         addSessionFrames();
         addRequestFrames();
         addTransactionFrames();
+        addFeedFrames();
         addDeliveryFrames();
         addNameServerFrames();
         addReplicationFrames();
@@ -173,6 +174,16 @@ final class FrameSamples
         final TransactionInfoEncoder info = begin(new TransactionInfoEncoder());
         info.rowsCount(2).next().topicName("orders").groupName("shop").next().topicName("a").groupName("bank");
         add(info, new TransactionInfoDecoder());
+    }
+
+    private void addFeedFrames()
+    {
+        add(begin(new FeedRequestEncoder()).feedName("xnas").topicName("ticks"), new FeedRequestDecoder());
+        add(begin(new FeedReplyEncoder()), new FeedReplyDecoder());
+        add(begin(new FeedQueryEncoder()).afterName("xlon"), new FeedQueryDecoder());
+        final FeedListEncoder list = begin(new FeedListEncoder());
+        list.rowsCount(2).next().feedName("xnas").next().feedName("xnys");
+        add(list, new FeedListDecoder());
     }
 
     private void addDeliveryFrames()

@@ -111,6 +111,7 @@ final class RunAdapter
 
         event = send;
         send.partBits = 0;
+        send.lastProducerSequence = send.producerSequence;
         passFrames(send);
         count = 1;
         stride = isFull ? 0 : length;
@@ -163,6 +164,7 @@ final class RunAdapter
         }
 
         entries.putBytes(payload, source, 0, send.payloadLength);
+        event.lastProducerSequence = send.producerSequence;
         passFrames(send);
         return true;
     }
@@ -217,7 +219,7 @@ final class RunAdapter
 
         return addPayload(
             addEntry(topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, bornMs),
-            buffer, offset + PAYLOAD_OFFSET, payloadLength);
+            buffer, offset + PAYLOAD_OFFSET, payloadLength, producerSequence);
     }
 
     /** The session has a model, because its run has begun with a Send or a ShortSend. */
@@ -233,8 +235,9 @@ final class RunAdapter
         final int queueId = topicAndQueue >>> Short.SIZE;
         final int keysLength = (char)(bornAndLengths >>> Byte.SIZE) >>> Byte.SIZE;
         final int propertiesLength = bornAndLengths >>> Short.SIZE + Byte.SIZE;
+        final long producerSequence = model.producerSequence(nextSequence);
         if ((int)nextSequence != getInt(base, block + ShortSendDecoder.sequenceEncodingOffset()) ||
-            !isNextOfProducer(model.producerId, model.producerEpoch, model.producerSequence(nextSequence)) ||
+            !isNextOfProducer(model.producerId, model.producerEpoch, producerSequence) ||
             payloadLength > frameLength - SHORT_PAYLOAD_OFFSET ||
             !areValid(queueId, payloadLength, keysLength, propertiesLength))
         {
@@ -245,18 +248,20 @@ final class RunAdapter
         final int payload = addEntry((char)topicAndQueue, queueId, tagHash, model.userFlag,
             keysLength, propertiesLength, payloadLength, model.bornTimestampMs + (short)bornAndLengths);
 
-        return addPayload(payload, buffer, offset + SHORT_PAYLOAD_OFFSET, payloadLength);
+        return addPayload(payload, buffer, offset + SHORT_PAYLOAD_OFFSET, payloadLength, producerSequence);
     }
 
     /** Complete the entry of a frame, unless {@link #addEntry} has found no room. */
-    private boolean addPayload(final int payload, final DirectBuffer buffer, final int offset, final int payloadLength)
+    private boolean addPayload(
+        final int payload, final DirectBuffer buffer, final int offset, final int length, final long producerSequence)
     {
         if (NO_ROOM == payload)
         {
             return false;
         }
 
-        entries.putBytes(payload, buffer, offset, payloadLength);
+        entries.putBytes(payload, buffer, offset, length);
+        event.lastProducerSequence = producerSequence;
         nextSequence++;
         return true;
     }
@@ -330,8 +335,9 @@ final class RunAdapter
     private boolean isNextOfProducer(final long producerId, final int producerEpoch, final long producerSequence)
     {
         return event.producerId == producerId && event.producerEpoch == producerEpoch &&
-            event.producerSequence < Long.MAX_VALUE - count &&
-            event.producerSequence + (0 == producerId ? 0 : count) == producerSequence;
+            event.lastProducerSequence < Long.MAX_VALUE - 1 &&
+            (event.lastProducerSequence + (0 == producerId ? 0 : 1) == producerSequence ||
+            event.isOfFeed() && event.lastProducerSequence < producerSequence);
     }
 
     private boolean areValid(

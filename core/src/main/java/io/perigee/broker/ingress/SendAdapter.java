@@ -13,6 +13,7 @@ import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FeedLayout;
 import io.perigee.protocol.MessageFieldsDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.RecallDecoder;
@@ -367,7 +368,9 @@ public final class SendAdapter
         final long attributesLength = (long)event.keysLength + event.propertiesLength;
         if (event.keysLength < 0 || event.propertiesLength < 0 ||
             event.messageCount < 1 && EventKind.SEND_STEP != event.kind ||
-            TimerTable.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId)
+            TimerTable.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId ||
+            FeedLayout.STATUS_ID == event.producerId ||
+            event.isOfFeed() && EventKind.SEND != event.kind && EventKind.SEND_BATCH != event.kind)
         {
             return ErrorCode.REQUEST_INVALID;
         }

@@ -15,11 +15,13 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FeedLayout;
 import io.perigee.protocol.LastValueBounds;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 import java.util.ArrayDeque;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -42,9 +44,10 @@ public final class LastValueKeys implements ReplicatedTable
     private final ArrayDeque<Change> freeChanges = new ArrayDeque<>();
     private final LongHashSet newHashes = new LongHashSet();
     private final IdMap<TopicKeys> topics = new IdMap<>();
-    /** 0 if no topic keeps values. */
+    /** 0 if no topic that clients write keeps values. Their messages then need no check. */
     private long reservedBytes;
     private LongSupplier commit = () -> 0;
+    private IntPredicate isOfFeeds = (_) -> false;
     private int checkedCount;
     private long checkNumber;
 
@@ -52,6 +55,12 @@ public final class LastValueKeys implements ReplicatedTable
     public void commitPosition(final LongSupplier position)
     {
         commit = position;
+    }
+
+    /** Name the topic of the feeds' statuses by its id. Only the broker writes it, so it reserves nothing. */
+    public void feedsTopic(final IntPredicate isTopicId)
+    {
+        isOfFeeds = isTopicId;
     }
 
     /** The values of the snapshot that this table was filled from. Delivery owns them after the start. */
@@ -162,6 +171,12 @@ public final class LastValueKeys implements ReplicatedTable
         }
     }
 
+    /** The same for the status of a feed. */
+    public void onStatusAppended(final DirectBuffer buffer, final int offset, final long position)
+    {
+        enter(buffer, offset, position, true);
+    }
+
     /** Revert the changes of the records from a position on. */
     public void revert(final long position)
     {
@@ -199,7 +214,7 @@ public final class LastValueKeys implements ReplicatedTable
         {
             limit(record.topicId(), LastValueLimits.NONE);
         }
-        else if (reservedBytes > 0)
+        else if (reservedBytes > 0 || FeedLayout.STATUS_ID == record.producerId())
         {
             enter(record.buffer(), record.offset(), position, false);
         }
@@ -267,7 +282,8 @@ public final class LastValueKeys implements ReplicatedTable
     private void limit(final int topicId, final LastValueLimits limits)
     {
         final TopicKeys known = topic(topicId);
-        reservedBytes += limits.reservedBytes() - (null == known ? 0 : known.limits.reservedBytes());
+        reservedBytes += isOfFeeds.test(topicId) ?
+            0 : limits.reservedBytes() - (null == known ? 0 : known.limits.reservedBytes());
         if (null != known && limits.maxKeys() > 0)
         {
             known.limits = limits;

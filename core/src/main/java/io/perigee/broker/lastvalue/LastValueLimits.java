@@ -1,9 +1,11 @@
 package io.perigee.broker.lastvalue;
 
+import io.perigee.broker.append.RecordWriter;
 import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.protocol.LastValueBounds.MOST_KEYS;
 import static io.perigee.protocol.LastValueBounds.MOST_LENGTH;
@@ -32,10 +34,13 @@ public record LastValueLimits(int maxKeys, int maxLengthBytes)
             record.buffer().getInt(record.bodyOffset() + Integer.BYTES, LITTLE_ENDIAN));
     }
 
-    void put(final MutableDirectBuffer body)
+    /** Append the record that gives a topic these limits, with the result of the writer. */
+    public long append(final RecordWriter writer, final int topicId)
     {
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[BODY_LENGTH]);
         body.putInt(0, maxKeys, LITTLE_ENDIAN);
         body.putInt(Integer.BYTES, maxLengthBytes, LITTLE_ENDIAN);
+        return writer.appendMetadata(RecordType.LAST_VALUES, topicId, body, BODY_LENGTH);
     }
 
     boolean isValid()

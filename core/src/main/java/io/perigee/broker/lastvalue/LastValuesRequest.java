@@ -9,16 +9,15 @@ import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LastValuesReplyEncoder;
 import io.perigee.protocol.LastValuesRequestDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads or changes the limits of a topic's last values. A change holds back all later events until it is committed, so
@@ -141,6 +140,10 @@ public final class LastValuesRequest extends Request
 
     private boolean isRefused(final LastValueLimits wanted)
     {
+        if (SystemTopics.FEEDS.equals(name))
+        {
+            return finish(ErrorCode.FEED_TOPIC_RESERVED);
+        }
         if (0 == wanted.maxKeys())
         {
             return false;
@@ -161,9 +164,7 @@ public final class LastValuesRequest extends Request
     /** Returns false after the append, too: the request is served again, and then finds its limits. */
     private boolean change(final Topic topic, final LastValueLimits wanted)
     {
-        final UnsafeBuffer body = new UnsafeBuffer(new byte[LastValueLimits.BODY_LENGTH]);
-        wanted.put(body);
-        final long end = writer.appendMetadata(RecordType.LAST_VALUES, topic.id(), body, body.capacity());
+        final long end = wanted.append(writer, topic.id());
         if (end < 0)
         {
             return refuseAppend(end);

@@ -28,6 +28,8 @@ public final class RowType
     public static final int LATER_TOPIC = 25;
     public static final int LAST_GROUP_ID = 26;
     public static final int PLACEMENT = 27;
+    public static final int LAST_FEED_EPOCH = 28;
+    public static final int FEED = 29;
 
     private RowType()
     {

@@ -5,11 +5,11 @@ import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.timer.TimerTable;
-import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.FeedLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -41,6 +41,8 @@ public final class ProducerTable implements ReplicatedTable
     private static final long BUSY_LENGTH = 256L * 1024 * 1024;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
+    /** The ids from this one to 0 mark the messages of timers, transactions and feeds, or those without a producer. */
+    private static final long LOWEST_RESERVED_ID = FeedLayout.STATUS_ID;
     /** No client may use it. */
     private static final long INCOMPLETE_ID = TimerTable.PRODUCER_ID;
 
@@ -154,7 +156,7 @@ public final class ProducerTable implements ReplicatedTable
         }
 
         final long producerId = record.producerId();
-        if (0 != producerId && TimerTable.PRODUCER_ID != producerId && TransactionTable.PRODUCER_ID != producerId)
+        if (producerId > 0 || producerId < LOWEST_RESERVED_ID)
         {
             final long endPosition = position + record.length();
             if (RecordType.isBatch(type))

@@ -1,6 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.state.Term;
+import io.perigee.protocol.FeedLayout;
 import io.perigee.protocol.StepLayout;
 
 /**
@@ -55,6 +56,8 @@ public final class BrokerEvent
     public LargePayload largePayload;
     /** Of a run, whose payload is the entries of a batch record: their length if all are short and equal, else 0. */
     public int stride;
+    /** Of a run: the producer sequence of its last message. A feed can have gaps before it. */
+    public long lastProducerSequence;
     /** Of a run: bit n is set if the frame n after its first one starts no message, as a further part does. */
     public long partBits;
     /** Of a run that is appended message by message: how many are done, and the length of their entries. */
@@ -109,6 +112,12 @@ public final class BrokerEvent
             EventKind.SEND_DEFERRED == kind || EventKind.SEND_STEP == kind;
     }
 
+    /** Of a send: whether its producer is a feed, and so its producer sequence a position. */
+    public boolean isOfFeed()
+    {
+        return FeedLayout.MESSAGE_ID == producerId;
+    }
+
     /** Of a run: the sequence of the message after so many messages, of which only the last may have parts. */
     long sequenceAfter(final long sequence, final int count)
     {
@@ -125,7 +134,7 @@ public final class BrokerEvent
     /** Replace the client's producer id by that of its principal. Ingress, when the event is complete. */
     public void ownProducerId()
     {
-        if (null != session.identity && isSend())
+        if (null != session.identity && isSend() && !isOfFeed())
         {
             producerId = session.ownedProducerId(producerId);
         }

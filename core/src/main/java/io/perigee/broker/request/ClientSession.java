@@ -65,6 +65,8 @@ public final class ClientSession extends Session
     public String subscription = "";
     /** Sequencer: the sum of the clock's steps back when the client first read the clock. */
     public long clockBackMs = Long.MAX_VALUE;
+    /** Sequencer: whether it has opened a feed. */
+    public boolean hasFeed;
     /** Sequencer: the epoch of the last step that was refused. */
     public int refusedStepEpoch = StepLayout.REFUSED_EPOCH;
     /** Sequencer: the parts of a policy that have come; null without any. */

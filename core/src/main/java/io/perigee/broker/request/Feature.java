@@ -23,6 +23,11 @@ public interface Feature
     {
     }
 
+    /** A session is over, and all its events are processed. */
+    default void onSessionEnd(final ClientSession session)
+    {
+    }
+
     /** Forget what no committed record says. */
     default void endTerm()
     {

@@ -52,6 +52,9 @@ public enum RequestKind
     /** Takes checks, or reads a half message. */
     TRANSACTION_CHECK(ServedBy.WRITERS, RequestRight.TRANSACT, Quorum.NONE),
     TRANSACTION_LIST(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    FEED_OPEN(ServedBy.WRITERS, RequestRight.TRANSACT, Quorum.CONFIRMS),
+    FEED_DELETE(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.CONFIRMS),
+    FEED_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.CONFIRMS),
     MESSAGE_QUERY(ServedBy.ALL, RequestRight.SEARCH, Quorum.CONFIRMS),
     LATENCY_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
     SETTINGS_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),

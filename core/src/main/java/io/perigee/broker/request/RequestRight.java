@@ -19,7 +19,7 @@ public enum RequestRight
     SEE_GROUP(false),
     /** The group, and read for the topic, if the request has one. */
     CONSUME(false),
-    /** The producer group, and write for the topic, if the request has one. */
+    /** The producer group and write for the topic, as far as the request has them. */
     TRANSACT(false),
     /** Depends on the message that is found, so the searcher checks it. */
     SEARCH(false),

@@ -102,7 +102,7 @@ public final class LogSequencer
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
         chain = sends.chain();
         payloads = sends.payloads();
-        loop = new RequestLoop(ctx, stage, ring, writer, sends, groupCommit);
+        loop = new RequestLoop(ctx, stage, ring, writer, sends, groupCommit, this.features);
         obstacles = new ObstacleMonitor(ctx, stage, writer, sends.topics());
         positions = ctx.positions();
         replica = ctx.replica();

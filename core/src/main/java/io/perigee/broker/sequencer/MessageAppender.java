@@ -347,8 +347,8 @@ final class MessageAppender
             .bornDelayAndLengths(bornDelayMs, keysLength, propertiesLength);
         if (isExtended)
         {
-            log.header().extension(
-                event.producerId, event.producerSequence + index, event.producerEpoch, 0, event.bornTimestampMs);
+            final long sequence = event.producerSequence + (event.isOfFeed() ? 0 : index);
+            log.header().extension(event.producerId, sequence, event.producerEpoch, 0, event.bornTimestampMs);
         }
         if (index < event.messageCount - 1)
         {

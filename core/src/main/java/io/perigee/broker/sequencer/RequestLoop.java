@@ -6,6 +6,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.Server;
 import io.perigee.broker.session.User;
@@ -44,6 +45,7 @@ final class RequestLoop
     private final GroupCommit groupCommit;
     private final LatencyTracer tracer;
     private final Position append;
+    private final Feature[] features;
 
     RequestLoop(
         final BrokerContext ctx,
@@ -51,13 +53,15 @@ final class RequestLoop
         final EventRing<BrokerEvent> ring,
         final RecordWriter writer,
         final SendAppenders sends,
-        final GroupCommit groupCommit)
+        final GroupCommit groupCommit,
+        final Feature[] features)
     {
         this.stage = stage;
         this.ring = ring;
         this.writer = writer;
         this.sends = sends;
         this.groupCommit = groupCommit;
+        this.features = features;
         chain = sends.chain();
         tracer = ctx.tracer();
         append = ctx.positions().append();
@@ -143,7 +147,7 @@ final class RequestLoop
         }
         else if (EventKind.CLOSE == event.kind)
         {
-            return !event.request.kind.isServedBy(server) || serve(event, server, leadership, nowNs);
+            return !event.request.kind.isServedBy(server) || close(event, server, leadership, nowNs);
         }
         else if (EventKind.REQUEST == event.kind && isServed(event.request, server, term))
         {
@@ -166,6 +170,19 @@ final class RequestLoop
     {
         return term == request.session.term ?
             request.kind.isServedBy(server) : server.hasMaster() && request.kind.isServedBy(Server.SLAVE);
+    }
+
+    private boolean close(final BrokerEvent event, final Server server, final Leadership leadership, final long nowNs)
+    {
+        if (!serve(event, server, leadership, nowNs))
+        {
+            return false;
+        }
+        for (final Feature feature : features)
+        {
+            feature.onSessionEnd(event.session);
+        }
+        return true;
     }
 
     private boolean serve(final BrokerEvent event, final Server server, final Leadership leadership, final long nowNs)

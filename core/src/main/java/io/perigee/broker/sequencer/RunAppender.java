@@ -31,7 +31,8 @@ import static io.perigee.broker.sequencer.AppendResult.NOT_READY;
  *     makes them shorter.
  * <li>Each message gets its queue offset and its result, and the record is published.
  * </ol>
- * If a check fails, {@link MessageAppender} appends or refuses each message as if it had come alone. Invariants:
+ * If a check fails, {@link MessageAppender} appends or refuses each message as if it had come alone. The run of a
+ * feed lacks the positions for that, so it is refused, and the client repeats its messages singly. Invariants:
  * <ul>
  * <li>Each message gets exactly one result, in the order of the sends.
  * <li>A run is never left partly appended, so any record may follow it at once.
@@ -101,7 +102,7 @@ final class RunAppender
         run.status = OK;
         if (!isBatch || RecordWriter.STORAGE_FULL == record)
         {
-            return appendSingly(run);
+            return run.isOfFeed() ? refuse(run) : appendSingly(run);
         }
         if (record < 0)
         {
@@ -109,6 +110,10 @@ final class RunAppender
         }
 
         appendBatch(run, first, record, length);
+        if (run.isOfFeed())
+        {
+            admission.remember(run);
+        }
         payloads.finish(run);
         return DONE;
     }
@@ -164,6 +169,7 @@ final class RunAppender
     private void appendBatch(final BrokerEvent run, final TopicQueue first, final int record, final int length)
     {
         final boolean isPacked = length < run.payloadLength;
+        run.producerSequence = run.isOfFeed() ? run.lastProducerSequence : run.producerSequence;
         BatchAppender.putHeader(
             writer, isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH, run, first, run.tagHash, run.userFlag);
         run.position = log.position() + BatchLayout.FIRST_ENTRY_OFFSET;
@@ -182,7 +188,7 @@ final class RunAppender
         if (run.stride > 0)
         {
             Invariant.checkEqual(run.messageCount * run.stride, length, "the entries of a run have its stride");
-            for (int i = 0; 0 != run.producerId && i < run.messageCount; i++)
+            for (int i = 0; remembersEach(run) && i < run.messageCount; i++)
             {
                 remember(run, i, run.position + (long)i * run.stride, first.nextAppendOffset + i, run.stride);
             }
@@ -215,7 +221,7 @@ final class RunAppender
             {
                 BatchLayout.putQueue(buffer, entry, queue.queueId(), queueOffset);
             }
-            if (0 != run.producerId)
+            if (remembersEach(run))
             {
                 remember(run, i, position, queueOffset, length);
             }
@@ -223,6 +229,17 @@ final class RunAppender
             entry += length;
         }
         Invariant.checkEqual(run.position + entry - start, run.endPosition, "each entry of a run gets a queue offset");
+    }
+
+    private AppendResult refuse(final BrokerEvent run)
+    {
+        payloads.finish(run);
+        return SendAdmission.refuse(run, ErrorCode.FEED_HELD);
+    }
+
+    private static boolean remembersEach(final BrokerEvent run)
+    {
+        return 0 != run.producerId && !run.isOfFeed();
     }
 
     private void remember(

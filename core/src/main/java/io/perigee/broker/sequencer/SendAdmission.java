@@ -1,6 +1,7 @@
 package io.perigee.broker.sequencer;
 
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.feed.FeedTable;
 import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.lastvalue.TopicKeys;
 import io.perigee.broker.producer.Producer;
@@ -30,7 +31,8 @@ import static io.perigee.broker.sequencer.AppendResult.REFUSED;
  * of the sequencer. A send passes these checks in order, and the first that fails writes the answer into the send's
  * event:
  * <ol>
- * <li>The send is no duplicate from an idempotent producer. A duplicate gets the original result.
+ * <li>The send is no duplicate from an idempotent producer. A duplicate gets the original result. The
+ *     {@link FeedTable} decides that for a feed.
  * <li>The sender may write to the topic, the queue exists and is writable, and required slaves keep up.
  * <li>The scratch messages of a warm-up are within the space that the log can spare.
  * <li>The keys are within the limits of the topic's last values.
@@ -53,6 +55,7 @@ public final class SendAdmission
     private final RecordWriter writer;
     private final TopicTable topics;
     private final ProducerTable producers;
+    private final FeedTable feeds;
     private final LastValueKeys lastValues;
     private final SendPayloads payloads;
     private final LongSupplier spareBytes;
@@ -68,6 +71,7 @@ public final class SendAdmission
         final RecordWriter writer,
         final TopicTable topics,
         final ProducerTable producers,
+        final FeedTable feeds,
         final LastValueKeys lastValues,
         final SendPayloads payloads,
         final LongSupplier spareBytes)
@@ -76,6 +80,7 @@ public final class SendAdmission
         this.writer = writer;
         this.topics = topics;
         this.producers = producers;
+        this.feeds = feeds;
         this.lastValues = lastValues;
         this.payloads = payloads;
     }
@@ -174,6 +179,10 @@ public final class SendAdmission
      */
     boolean isDecided(final BrokerEvent event)
     {
+        if (event.isOfFeed())
+        {
+            return feeds.isDecided(event, writer.appendPosition());
+        }
         return 0 != event.producerId && isDecidedBy(producers.get(event.producerId), event);
     }
 
@@ -183,10 +192,23 @@ public final class SendAdmission
      */
     void remember(final BrokerEvent event)
     {
-        if (0 != event.producerId)
+        if (event.isOfFeed())
+        {
+            feeds.onAppended(event);
+        }
+        else if (0 != event.producerId)
         {
             producers.add(event.producerId, event.producerEpoch, event.producerSequence, event.position,
                 event.queueOffset, event.recordLength, event.endPosition);
+        }
+    }
+
+    /** A send has its result. The refusal of a feed's send holds up its later ones. */
+    void onAnswered(final BrokerEvent event)
+    {
+        if (event.isOfFeed() && ErrorCode.OK.status() != event.status)
+        {
+            feeds.onRefused(event);
         }
     }
 

@@ -83,6 +83,7 @@ public final class SendAppenders
         {
             Invariant.check(!chain.isOpen(), "an answered send leaves no chain open");
             send.session.activity.messages += send.messageCount;
+            admission.onAnswered(send);
         }
 
         return result;

@@ -11,6 +11,8 @@ import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.CreditDecoder;
 import io.perigee.protocol.DirectReportDecoder;
+import io.perigee.protocol.FeedQueryDecoder;
+import io.perigee.protocol.FeedRequestDecoder;
 import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.GapReportDecoder;
 import io.perigee.protocol.GroupDeleteDecoder;
@@ -94,7 +96,8 @@ public enum FrameRight
         LatencyQueryDecoder.TEMPLATE_ID, ReplicaRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.TEMPLATE_ID,
         PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID,
         GroupLeaveDecoder.TEMPLATE_ID, SettingsQueryDecoder.TEMPLATE_ID, ClientQueryDecoder.TEMPLATE_ID,
-        ClientDisconnectDecoder.TEMPLATE_ID, ClientRowsDecoder.TEMPLATE_ID, WaitQueryDecoder.TEMPLATE_ID),
+        ClientDisconnectDecoder.TEMPLATE_ID, ClientRowsDecoder.TEMPLATE_ID, WaitQueryDecoder.TEMPLATE_ID,
+        FeedRequestDecoder.TEMPLATE_ID, FeedQueryDecoder.TEMPLATE_ID),
     /** Needs the certificate of a broker with the name of this one. */
     PEER(LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID, SnapshotFetchDecoder.TEMPLATE_ID,
         PeerHelloDecoder.TEMPLATE_ID, PeerMessageDecoder.TEMPLATE_ID);

@@ -149,7 +149,8 @@ public final class Topic implements IdMap.Value
     {
         final ErrorCode readStatus =
             Permission.isReadable(permission & brokerPermission) ? ErrorCode.OK : ErrorCode.TOPIC_NOT_READABLE;
-        final ErrorCode writeStatus = !Permission.isWritable(permission) ? ErrorCode.TOPIC_NOT_WRITABLE :
+        final ErrorCode writeStatus = SystemTopics.FEEDS.equals(name) ? ErrorCode.FEED_TOPIC_RESERVED :
+            !Permission.isWritable(permission) ? ErrorCode.TOPIC_NOT_WRITABLE :
             Permission.isWritable(allowedBy(brokerPermission)) ? ErrorCode.OK : ErrorCode.BROKER_DRAINED;
         for (final TopicQueue queue : queues)
         {

@@ -11,10 +11,12 @@ import io.perigee.broker.request.RequestTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 import static io.perigee.broker.config.BrokerContext.MAX_QUEUES;
@@ -52,6 +54,7 @@ public final class TopicCoordinator implements Feature
     /** Holds the body of the next record. */
     final UnsafeBuffer scratch = new UnsafeBuffer(new byte[1024]);
     private final RecordWriter writer;
+    private BooleanSupplier feedsTopic = () -> true;
 
     public TopicCoordinator(
         final BrokerContext ctx,
@@ -129,6 +132,15 @@ public final class TopicCoordinator implements Feature
         return topics.created().get(name).id();
     }
 
+    /**
+     * Set the creation of {@link SystemTopics#FEEDS}. Each request about that topic runs it, so that a reader can start
+     * before the first feed. It returns false while the request must wait.
+     */
+    public void feedsTopic(final BooleanSupplier creation)
+    {
+        feedsTopic = creation;
+    }
+
     /** As of the commit position. */
     public boolean isDrained()
     {
@@ -145,6 +157,11 @@ public final class TopicCoordinator implements Feature
         }
 
         return !uncommitted.isChanging() && isDrained();
+    }
+
+    boolean tryCreateFeedsTopic()
+    {
+        return feedsTopic.getAsBoolean();
     }
 
     /** Append the record of a new topic, with the result of the writer. */

@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyEncoder;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -42,7 +43,13 @@ abstract class TopicRequest extends Request
     @Override
     public boolean serve(final Server server, final long nowNs)
     {
-        return !coordinator.uncommitted.isChanging() && serve();
+        final boolean isOfFeeds = SystemTopics.FEEDS.equals(name);
+        if (isOfFeeds && (RequestKind.TOPIC_ALTER == kind || RequestKind.TOPIC_DELETE == kind))
+        {
+            return finish(ErrorCode.FEED_TOPIC_RESERVED);
+        }
+        return !coordinator.uncommitted.isChanging() &&
+            (!isOfFeeds || !server.writesLog() || coordinator.tryCreateFeedsTopic()) && serve();
     }
 
     @Override

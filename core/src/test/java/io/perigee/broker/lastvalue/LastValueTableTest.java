@@ -32,7 +32,8 @@ class LastValueTableTest
 
     LastValueTableTest()
     {
-        new LastValueLimits(MAX_KEYS, 16).put(new UnsafeBuffer(record, RecordLayout.HEADER_LENGTH, Long.BYTES));
+        record.putInt(RecordLayout.HEADER_LENGTH, MAX_KEYS);
+        record.putInt(RecordLayout.HEADER_LENGTH + Integer.BYTES, 16);
         header(RecordType.LAST_VALUES, Long.BYTES);
         table.apply(view, position);
         keys.apply(view, position);

@@ -171,7 +171,7 @@ public final class RecordView
     /**
      * Number that the producer gave the message.
      *
-     * @return sequence of the producer, 0 if it has none.
+     * @return sequence of the producer, 0 if it has none. It has no meaning in a message of a feed.
      */
     public long producerSequence()
     {

@@ -7,6 +7,8 @@ public final class SystemTopics
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
     /** Holds the replies to all requesters. */
     public static final String REPLY = "%REPLY%";
+    /** Holds the statuses of a broker's feeds, and keeps the last one of each. Only the broker writes it. */
+    public static final String FEEDS = "%FEEDS%";
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
     /** The group that elects a gateway, and the topic of the gateways' settings. No rule gives a right to them. */
     public static final String GATEWAY = "PERIGEE_GATEWAY";

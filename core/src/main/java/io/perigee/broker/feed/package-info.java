@@ -1,0 +1,4 @@
+/**
+ * Feeds: publishers with a name, whose epoch and last position the broker keeps.
+ */
+package io.perigee.broker.feed;
