@@ -403,6 +403,16 @@ public interface Admin extends AutoCloseable
      */
     List<WaitingQueue> listWaitingQueues();
 
+    /** List the feeds of the broker by name, each with its last stored position. */
+    List<FeedStatus> listFeeds();
+
+    /**
+     * Delete the name of a feed, so that its next start has the position 0 and may come from any user.
+     *
+     * @throws PerigeeException if the broker has no such feed, or the feed is open.
+     */
+    void deleteFeed(String name);
+
     /**
      * Set a group's offsets in selected queues of a topic, given by queue id: see
      * {@link #resetOffsets(String, String, long)}.

@@ -5,6 +5,7 @@ import io.perigee.client.internal.lowlatency.admin.CreatingRoutes;
 import io.perigee.client.internal.lowlatency.admin.DefaultAdmin;
 import io.perigee.client.internal.lowlatency.admin.LastValueLookup;
 import io.perigee.client.internal.lowlatency.processor.DefaultProcessor;
+import io.perigee.client.internal.lowlatency.publish.DefaultFeed;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.client.internal.lowlatency.request.DefaultRequester;
 import io.perigee.client.internal.lowlatency.request.DefaultResponder;
@@ -162,6 +163,29 @@ public final class PerigeeClient implements AutoCloseable
     public Publisher addIdempotentPublisher(final String topic, final String brokerName, final int queueId)
     {
         return newPublisher(topic, brokerName, queueId, true).reporter(reporter("publisher", topic)).ofApplication();
+    }
+
+    /**
+     * Open an instance of a feed at the only broker of a topic. Returns at once. The instance starts when it is polled,
+     * and so fences the former one.
+     *
+     * @param name of 1 to 120 letters, digits, '%', '|', '-' and '_'.
+     * @return the feed, owned by the thread that uses it. It stops if the topic is at several brokers.
+     */
+    public Feed addFeed(final String name, final String topic)
+    {
+        return addFeed(name, topic, "");
+    }
+
+    /**
+     * Open an instance of a feed at a given broker, like {@link #addFeed(String, String)}. Each broker keeps its own
+     * position for a name.
+     */
+    public Feed addFeed(final String name, final String topic, final String brokerName)
+    {
+        return new DefaultFeed(context, NameChecks.checkFeed(name), brokerName,
+            newPublisher(NameChecks.checkTopic(topic), brokerName, 0, true)
+                .reporter(FaultReporter.of(context, "feed '" + name + "'")).ofApplication());
     }
 
     /** Open an idempotent publisher that the close of the client does not poll, because an agent owns it. */

@@ -36,6 +36,12 @@ public final class NameChecks
         return check(name, ErrorCode.GROUP_NAME_INVALID);
     }
 
+    /** The same for the name of a feed. */
+    public static String checkFeed(final String name)
+    {
+        return check(name, ErrorCode.FEED_NAME_INVALID);
+    }
+
     private static String check(final String name, final ErrorCode code)
     {
         if (null == name || name.isEmpty())

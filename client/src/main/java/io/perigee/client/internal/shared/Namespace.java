@@ -2,6 +2,7 @@ package io.perigee.client.internal.shared;
 
 import io.perigee.client.ClientContext;
 import io.perigee.protocol.TransactionOutcome;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.List;
 
@@ -22,7 +23,7 @@ public record Namespace(String name)
     private static final List<String> GROUP_TOPIC_PREFIXES = List.of("%RETRY%", "%DLQ%");
     /** All namespaces share the topics that start with them. */
     private static final List<String> SYSTEM_PREFIXES =
-        List.of("%REPLY%", "RMQ_SYS_", "rmq_sys_", TransactionOutcome.GIVEN_UP_TOPIC);
+        List.of("%REPLY%", SystemTopics.FEEDS, "RMQ_SYS_", "rmq_sys_", TransactionOutcome.GIVEN_UP_TOPIC);
 
     public static Namespace of(final ClientContext context)
     {

@@ -6,6 +6,7 @@ import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.ClientInfo;
+import io.perigee.client.FeedStatus;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageLocation;
@@ -209,7 +210,7 @@ public final class DefaultAdmin implements Admin
     public void deleteTopic(final String topic)
     {
         checkWhole(topic);
-        delete(TopicCalls.delete(topic), topic, ErrorCode.TOPIC_NOT_FOUND);
+        delete(TopicCalls.delete(topic), topic, ErrorCode.TOPIC_NOT_FOUND, connection.needs(Right.MANAGE, topic));
     }
 
     @Override
@@ -286,7 +287,8 @@ public final class DefaultAdmin implements Admin
         {
             try
             {
-                delete(GroupCalls.delete(group), group, ErrorCode.GROUP_NOT_FOUND);
+                delete(
+                    GroupCalls.delete(group), group, ErrorCode.GROUP_NOT_FOUND, connection.needs(Right.MANAGE, group));
                 return;
             }
             catch (final PerigeeException ex)
@@ -447,6 +449,20 @@ public final class DefaultAdmin implements Admin
     {
         checkWhole("");
         return calls.get(GroupCalls.waits(new ArrayList<>()), "", "");
+    }
+
+    @Override
+    public List<FeedStatus> listFeeds()
+    {
+        checkWhole("");
+        return FeedCalls.list(calls);
+    }
+
+    @Override
+    public void deleteFeed(final String name)
+    {
+        checkWhole("");
+        delete(FeedCalls.delete(name), name, ErrorCode.FEED_NOT_FOUND, NEEDS_ADMIN);
     }
 
     @Override
@@ -675,13 +691,13 @@ public final class DefaultAdmin implements Admin
     }
 
     /** A repeated deletion may have been executed before its session was lost. */
-    private void delete(final Call<?> call, final String name, final ErrorCode notFound)
+    private void delete(final Call<?> call, final String name, final ErrorCode notFound, final String needs)
     {
         final PendingCall<?> deletion = calls.start(call);
         final Result<?> result = calls.await(deletion);
         if (!deletion.isRepeated() || notFound != result.status())
         {
-            result.ifDenied(connection.needs(Right.MANAGE, name)).about(name).get();
+            result.ifDenied(needs).about(name).get();
         }
     }
 

@@ -134,7 +134,7 @@ public final class KeyMoveCheck implements TopicRoutes.Listener
         return false;
     }
 
-    /** Names that start with '%' keep no last values. Those of gateways and relays belong to one broker each. */
+    /** No client chooses a broker by key in the topics that start with '%', or in those of gateways and relays. */
     private static boolean mayMoveKeys(final String topic)
     {
         return !topic.startsWith("%") && !SystemTopics.GATEWAY.equals(topic) &&

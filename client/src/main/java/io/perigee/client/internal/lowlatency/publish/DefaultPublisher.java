@@ -126,6 +126,11 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         return this;
     }
 
+    PublisherSessions sessions()
+    {
+        return sessions;
+    }
+
     @Override
     public Publisher ackHandler(final AckHandler handler)
     {
@@ -502,6 +507,11 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         {
             isPolling = false;
             levels.inFlight(inFlight.size());
+            if (null != sessions.failure())
+            {
+                isClosed = true;
+                hasEnded = true;
+            }
             if (hasEndedSends())
             {
                 closeSessions();
@@ -512,7 +522,8 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     @Override
     public boolean isConnected()
     {
-        return !isClosed() && session.isOpen() && (null == topic || topic.isResolved());
+        return !isClosed() && session.isOpen() && (null == topic || topic.isResolved()) &&
+            (null == sessions.feed || sessions.feed.isOpen());
     }
 
     @Override
@@ -663,12 +674,16 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     public void stopOffers()
     {
         isClosed = true;
+        if (null != sessions.feed)
+        {
+            sessions.feed.leave();
+        }
     }
 
     @Override
     public int unanswered()
     {
-        return inFlight.size();
+        return inFlight.size() + (null != sessions.feed && sessions.feed.isOpen() ? 1 : 0);
     }
 
     @Override
@@ -692,6 +707,10 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     @Override
     public PerigeeException unreported()
     {
+        if (null != sessions.failure() && unreportedCount > 0)
+        {
+            return sessions.failure();
+        }
         final int unanswered = hasAckHandler ? 0 : inFlight.size();
         return SendDrain.failure(unanswered > 0 ? ErrorCode.OUTCOME_UNKNOWN : unreportedCode,
             unreportedCount + unanswered, null == topic ? "sends" : "sends to '" + topic.name() + "'");
@@ -747,7 +766,7 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
         }
         unreportedCount += count;
         unreportedCode = unhandledResult;
-        if (guard.reporter().isNew(unhandledResult, "send"))
+        if (null == sessions.feed && guard.reporter().isNew(unhandledResult, "send"))
         {
             guard.reporter().log(unhandledResult,
                 "this is the result of send " + sequence + ", and no ack handler is set for it or for later ones");

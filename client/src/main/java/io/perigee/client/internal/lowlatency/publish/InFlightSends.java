@@ -60,6 +60,9 @@ final class InFlightSends
     private Throwable handlerFailure;
     private boolean isTopicRefused;
     private boolean hasFailed;
+    /** Of a feed: why it neither writes sends nor reads their answers; OK while it does. */
+    private ErrorCode hold = ErrorCode.OK;
+    private boolean holdsAtRefusals;
 
     /**
      * @param copies of an idempotent publisher, else null.
@@ -94,7 +97,28 @@ final class InFlightSends
     /** Whether a new send may be written. */
     boolean hasRoom()
     {
-        return size() < window && !hasUnsent();
+        return size() < window && !hasUnsent() && ErrorCode.OK == hold;
+    }
+
+    /** From now on a refusal or the end of a session holds all sends, until {@link #resume()}. They start held. */
+    void holdAtRefusals()
+    {
+        holdsAtRefusals = true;
+        hold = ErrorCode.FEED_HELD;
+    }
+
+    /** The refusal that holds the sends; OK if none does. */
+    ErrorCode hold()
+    {
+        return hold;
+    }
+
+    /** End the hold after the last answer to the sends so far. The unanswered ones are written again. */
+    void resume()
+    {
+        hold = ErrorCode.OK;
+        end(true);
+        unsent = head;
     }
 
     void onGrant(final int grantedWindow)
@@ -141,7 +165,8 @@ final class InFlightSends
     int repeat(final SendProxy sends)
     {
         int count = 0;
-        while (hasUnsent() && count < REPEATS_PER_CALL && unsent - head < window && !sends.hasParts())
+        while (hasUnsent() && count < REPEATS_PER_CALL && unsent - head < window && !sends.hasParts() &&
+            ErrorCode.OK == hold)
         {
             final int slot = (int)unsent & mask;
             if (UNSENT == sequences[slot] && copyPositions[slot] >= 0)
@@ -201,7 +226,8 @@ final class InFlightSends
         {
             acks.next();
             isTopicRefused |= TOPIC_REFUSALS.contains(ErrorCode.of(acks.status()));
-            areValid = isToBeRepeated(acks.requestSequence(), acks.status()) || onAnswer(
+            hold = holdsAtRefusals && ErrorCode.OK == hold ? ErrorCode.of(acks.status()) : hold;
+            areValid = ErrorCode.OK != hold || isToBeRepeated(acks.requestSequence(), acks.status()) || onAnswer(
                 acks.requestSequence(), acks.runLength(), acks.status(), acks.queueId(), acks.queueOffset(),
                 acks.position(), acks.recordLengthBytes());
         }
@@ -216,7 +242,7 @@ final class InFlightSends
         long position = ack.position();
         final RunAckDecoder.PlacesDecoder places = ack.places();
         boolean areValid = true;
-        while (areValid && places.hasNext())
+        while (areValid && ErrorCode.OK == hold && places.hasNext())
         {
             final long queue = places.next().queueAndOffset();
             final int count = places.runLength();
@@ -256,6 +282,7 @@ final class InFlightSends
     void onSessionEnded()
     {
         window = 0;
+        hold = holdsAtRefusals ? ErrorCode.FEED_HELD : hold;
         end(true);
         sequenceBase += lastSequence;
         lastSequence = 0;

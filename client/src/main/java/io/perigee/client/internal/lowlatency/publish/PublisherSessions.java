@@ -1,6 +1,7 @@
 package io.perigee.client.internal.lowlatency.publish;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.ConnectionHandler;
 import io.perigee.protocol.AckLevel;
@@ -29,6 +30,8 @@ final class PublisherSessions implements ConnectionHandler
     final TopicLookups topics;
     final SendProxy sends;
     final InFlightSends inFlight;
+    /** Null unless the publisher is a feed. */
+    FeedSession feed;
 
     private final BrokerSession session;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -71,9 +74,16 @@ final class PublisherSessions implements ConnectionHandler
                 workCount += inFlight.repeat(sends) + topics.poll(nowNs);
             }
         }
+        workCount += null == feed ? 0 : feed.poll(nowNs);
         inFlight.rethrowFailure();
 
         return workCount;
+    }
+
+    /** Why the publisher's feed has stopped; null if it has not, or there is none. */
+    PerigeeException failure()
+    {
+        return null == feed ? null : feed.failure();
     }
 
     /** Of the last answer; null before the first. */
@@ -102,10 +112,10 @@ final class PublisherSessions implements ConnectionHandler
     {
         onGrant(session.handshake().maxIdempotentInFlight());
         sends.onSessionOpen();
-        if (logId != session.handshake().logId())
+        if (logId != session.handshake().logId() && null == feed)
         {
             logId = session.handshake().logId();
-            // Another log says nothing about the last one.
+            // Another log says nothing about the last one, except for the position of a feed.
             inFlight.abandon();
         }
         connection.explainSessionEnd(session);
@@ -118,6 +128,10 @@ final class PublisherSessions implements ConnectionHandler
         sends.onSessionEnded();
         topics.onSessionEnded();
         inFlight.onSessionEnded();
+        if (null != feed)
+        {
+            feed.onSessionEnded(code);
+        }
         if (isLast)
         {
             inFlight.abandon();

@@ -7,6 +7,7 @@ import io.perigee.client.Step;
 import io.perigee.journal.record.Words;
 import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.Delay;
+import io.perigee.protocol.FeedLayout;
 import io.perigee.protocol.MessageFieldsEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RecallEncoder;
@@ -76,7 +77,8 @@ final class SendProxy
     private final BrokerSession session;
     private final EpochClock clock;
     private final SendCopies copies;
-    private final long producerId;
+    private long producerId;
+    private int producerEpoch;
     private long producerSequence;
     private long copyPosition = InFlightSends.NO_COPY;
     private UnsafeBuffer payload = new UnsafeBuffer(new byte[0]);
@@ -103,7 +105,7 @@ final class SendProxy
 
     void onSessionOpen()
     {
-        shortSends.onSessionOpen();
+        shortSends.dropModel();
         maxMessageLength = Math.min(
             Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes()),
             null == copies ? Integer.MAX_VALUE : SendCopies.MAX_PAYLOAD_LENGTH);
@@ -112,6 +114,23 @@ final class SendProxy
     int maxMessageLength()
     {
         return maxMessageLength;
+    }
+
+    /** Send as the instance of a feed with this epoch. */
+    void feedEpoch(final int epoch)
+    {
+        producerId = FeedLayout.MESSAGE_ID;
+        producerEpoch = epoch;
+    }
+
+    /** Set the position of a feed's next send. */
+    void feedPosition(final long position)
+    {
+        if (position != producerSequence)
+        {
+            producerSequence = position;
+            shortSends.dropModel();
+        }
     }
 
     /** Position of the copy of the last send. */
@@ -457,8 +476,8 @@ final class SendProxy
         Words.putLong(base, head + SendHeadEncoder.bornTimestampMsEncodingOffset(), bornTimestampMs);
         Words.putLong(base, head + SendHeadEncoder.producerIdEncodingOffset(), producerId);
         Words.putLong(base, head + SendHeadEncoder.producerSequenceEncodingOffset(), producerSequence);
-        // The epoch and isRepeated, which follows it, are both 0.
-        Words.putLong(base, head + SendHeadEncoder.producerEpochEncodingOffset(), 0);
+        // This also clears isRepeated, which follows the epoch.
+        Words.putLong(base, head + SendHeadEncoder.producerEpochEncodingOffset(), producerEpoch);
         buffer.putInt(offset + PAYLOAD_LENGTH, length, BYTE_ORDER);
         buffer.putInt(offset + overhead(header) - Integer.BYTES, sliceLength, BYTE_ORDER);
     }

@@ -24,7 +24,8 @@ final class ShortSends
     private long modelBornMs;
     private int modelUserFlag;
 
-    void onSessionOpen()
+    /** The next send needs the full header, because its session is new or its producer sequence has a gap. */
+    void dropModel()
     {
         nextSequence = 0;
     }

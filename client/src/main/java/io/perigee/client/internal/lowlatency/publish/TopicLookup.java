@@ -23,6 +23,8 @@ final class TopicLookup implements PublishedTopic
     private final String name;
     private final TopicLookups owner;
     private int topicId;
+    /** Its id in an earlier session; 0 if it had none, or that is checked. */
+    private int formerId;
     private int queueCount;
     private boolean isWritable = true;
     private boolean keepsLastValues;
@@ -220,8 +222,18 @@ final class TopicLookup implements PublishedTopic
         return topicId;
     }
 
+    /** Whether its id from an earlier session is no longer valid. Each change is reported once. */
+    boolean takeIdChange()
+    {
+        final boolean isChanged =
+            0 != formerId && formerId != topicId && (isResolved() || ErrorCode.TOPIC_NOT_FOUND == fault);
+        formerId = 0;
+        return isChanged;
+    }
+
     void onSessionEnded()
     {
+        formerId = 0 == formerId ? topicId : formerId;
         topicId = 0;
         clearFault();
     }

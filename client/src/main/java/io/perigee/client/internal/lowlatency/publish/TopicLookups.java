@@ -155,6 +155,17 @@ final class TopicLookups
         return false;
     }
 
+    /** A topic whose id has changed at a reconnect since the last call; null for none. */
+    String takeChangedTopic()
+    {
+        String changed = null;
+        for (final TopicLookup topic : topics)
+        {
+            changed = topic.takeIdChange() ? topic.name() : changed;
+        }
+        return changed;
+    }
+
     /** Look all topics up again. */
     void refresh()
     {

@@ -5,6 +5,8 @@ import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ClientRowsDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.FeedListDecoder;
+import io.perigee.protocol.FeedReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.GroupStartReplyDecoder;
@@ -183,6 +185,8 @@ public final class Answer
             case PolicyPartDecoder.TEMPLATE_ID -> PolicyPartDecoder.statusEncodingOffset();
             case SettingsReplyDecoder.TEMPLATE_ID -> SettingsReplyDecoder.statusEncodingOffset();
             case WaitListDecoder.TEMPLATE_ID -> WaitListDecoder.statusEncodingOffset();
+            case FeedReplyDecoder.TEMPLATE_ID -> FeedReplyDecoder.statusEncodingOffset();
+            case FeedListDecoder.TEMPLATE_ID -> FeedListDecoder.statusEncodingOffset();
             case ClientRowsDecoder.TEMPLATE_ID -> ClientRowsDecoder.statusEncodingOffset();
             case ErrorReplyDecoder.TEMPLATE_ID -> ErrorReplyDecoder.statusEncodingOffset();
             case LatencyReplyDecoder.TEMPLATE_ID, RecordsReplyDecoder.TEMPLATE_ID -> NO_STATUS;

@@ -6,6 +6,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.client.internal.shared.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,11 +44,15 @@ public final class SoleBroker implements TopicRoutes.Listener, AutoCloseable
         topics.forEach(routes::add);
     }
 
-    /** Null if the subscription names its broker. The topic of a group's retries does not count. */
+    /**
+     * Null if the subscription names its broker. The topic of a group's retries does not count, and neither do the
+     * statuses of feeds beside other topics.
+     */
     public static SoleBroker of(final ClientContext context, final Subscription subscription)
     {
         return !subscription.broker().isEmpty() ? null : new SoleBroker(context,
-            subscription.topics().stream().filter((topic) -> !topic.isOptional()).map(TopicFilter::name).toList());
+            subscription.topics().stream().filter((topic) -> !topic.isOptional()).map(TopicFilter::name)
+            .filter((name) -> !SystemTopics.FEEDS.equals(name) || 1 == subscription.topics().size()).toList());
     }
 
     /** Returns whether each topic has had an answer that is not partial, or a query that has failed. */
