@@ -217,6 +217,15 @@ groups:
           summary: "Service {{ $labels.service }} may have its state in memory only. Do not stop it."
           description: "If it has stopped, 'perigee groups skip' gives up the inputs that it has missed."
 
+  - name: perigee-feeds
+    rules:
+      - alert: PerigeeFeedLost
+        expr: perigee_feed_state{state="lost"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Feed {{ $labels.feed }} has stopped without closing."
+          description: "Start it again. If it is no longer needed, run 'perigee feeds delete {{ $labels.feed }}'."
+
   - name: perigee-gateways
     rules:
       - alert: PerigeeGatewayStale

@@ -135,7 +135,7 @@ public final class PerigeeCommand implements Runnable
             new RecallCommand(terminal), new RequestCommand(terminal), new ReplyCommand(terminal),
             new ReplayCommand(terminal), new RelayCommand(terminal),
             new TopicsCommand(terminal), new GroupsCommand(terminal),
-            new ClientsCommand(terminal), new TransactionsCommand(terminal),
+            new ClientsCommand(terminal), new FeedsCommand(terminal), new TransactionsCommand(terminal),
             new AccessCommand(terminal), new ImportCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),
             new ConsoleCommand(terminal), new DoctorCommand(terminal), new JournalCommand(terminal),

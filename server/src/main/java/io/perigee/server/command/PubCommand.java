@@ -1,9 +1,11 @@
 package io.perigee.server.command;
 
+import io.perigee.client.Feed;
 import io.perigee.client.PerigeeClient;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.Delay;
 import io.perigee.server.command.admin.TypedTag;
+import io.perigee.server.command.message.FeedRun;
 import io.perigee.server.command.message.JsonInput;
 import io.perigee.server.command.message.LineInput;
 import io.perigee.server.command.message.LineSource;
@@ -128,6 +130,12 @@ final class PubCommand implements Callable<Integer>
         description = "Deliver each message at a time like 17:30, 2026-11-22T18:31:16Z or +10m.")
     private Instant deliveryTime;
 
+    @Option(
+        names = "--feed",
+        paramLabel = "NAME",
+        description = "Publish each message once: a later run with this name and input continues where this one ends.")
+    private String feedName;
+
     @Option(names = "--quiet", description = "Print only the summary.")
     private boolean isQuiet;
 
@@ -160,7 +168,11 @@ final class PubCommand implements Callable<Integer>
         final InputStream in = input();
         try (PerigeeClient perigee = client.connect(); TargetQueues queues = connect(new PubTarget(perigee, topic)))
         {
-            return publish(queues, in, template);
+            if (null != queueId && (queueId < 0 || queueId >= queues.count()))
+            {
+                throw TopicErrors.noSuchQueue(topic, queueId, queues.count());
+            }
+            return null == feedName ? publish(queues, in, template) : publishOnce(perigee, queues, in, template);
         }
     }
 
@@ -170,6 +182,10 @@ final class PubCommand implements Callable<Integer>
         {
             throw new ParameterException(
                 spec.commandLine(), "--delay, --delay-level and --deliver-at exclude each other");
+        }
+        if (null != feedName && Stream.of(delay, delayLevel, deliveryTime).anyMatch(Objects::nonNull))
+        {
+            throw new ParameterException(spec.commandLine(), "--feed excludes delays");
         }
         if (null != delayLevel && delayLevel < 1)
         {
@@ -250,17 +266,25 @@ final class PubCommand implements Callable<Integer>
 
     private int publish(final TargetQueues queues, final InputStream in, final MessageTemplate template)
     {
-        if (null != queueId && (queueId < 0 || queueId >= queues.count()))
-        {
-            throw TopicErrors.noSuchQueue(topic, queueId, queues.count());
-        }
-
         final PublishRun run = new PublishRun(terminal, queues, isQuiet, client.isJson());
         try (LineSource source = new LineSource(messages(in, run.maxMessageLengthBytes()), template, queues))
         {
             final int exitCode = run.run(source);
             source.checkEnd();
             return exitCode;
+        }
+    }
+
+    /** The queues only choose the queue of each message. */
+    private int publishOnce(
+        final PerigeeClient perigee, final TargetQueues queues, final InputStream in, final MessageTemplate template)
+    {
+        final int maxLengthBytes = queues.connected().maxMessageLengthBytes();
+        queues.close();
+        try (Feed feed = perigee.addFeed(feedName, topic, null == broker ? "" : broker);
+            LineSource source = new LineSource(messages(in, maxLengthBytes), template, queues))
+        {
+            return new FeedRun(terminal, feed, feedName, client.isJson()).run(source);
         }
     }
 

@@ -86,6 +86,7 @@ public record BrokerMetrics(
         writeTopicsAndGroups(out, monitor);
         writeGaps(out, monitor.readerGaps());
         writeServices(out, monitor.services());
+        writeFeeds(out, monitor);
         out.broker(null);
     }
 
@@ -151,6 +152,14 @@ public record BrokerMetrics(
         writeKnown(out, services, ServiceMonitor.State::replayBytes);
         out.metric("perigee_service_snapshot_expired", "1 while retention has passed that snapshot.");
         writeKnown(out, services, (service) -> service.isExpired() ? 1 : 0);
+    }
+
+    private static void writeFeeds(final MetricsWriter out, final BrokerMonitor monitor)
+    {
+        out.metric("perigee_feed_state", "1 for the state that a feed is in: open, closed or lost.");
+        monitor.feeds((feed, state, _) -> out.series().label("feed", feed).label("state", state.label()).value(1));
+        out.metric("perigee_feed_position", "Last position that a feed has stored.");
+        monitor.feeds((feed, _, position) -> out.series().label("feed", feed).value(position));
     }
 
     private static void writeKnown(

@@ -142,6 +142,8 @@ class AlertsSystemTest
             healthy.with("perigee_gateway_oneway_refused_total", (value) -> 1), "GatewayOneWayLost");
         cases.add("a group skips", healthy, healthy.and(new Scrape(Map.of("perigee_reader_skipped_messages_total" +
             "{job=\"perigee\",instance=\"broker\",group=\"risk\"}", 3.0))), "MessagesSkipped");
+        cases.add("a feed is lost", healthy, healthy.and(new Scrape(Map.of("perigee_feed_state" +
+            "{job=\"perigee\",instance=\"broker\",feed=\"xnas\",state=\"lost\"}", 1.0))), "FeedLost");
         cases.addMissingFigures(healthy);
         cases.addScrapeGaps();
         targets.put("broker", broker.httpAddress());
@@ -164,9 +166,10 @@ class AlertsSystemTest
             instances.add(servers.own(PerigeeClient.connect(new ClientContext().nameServers(broker.nameServer())))
                 .addService("volume", new Subscription().topic("prices"), new Stateless()));
         }
-        run(broker, "pub prices 1.08");
+        run(broker, "pub prices 1.08 --feed prices");
         final Scrape healthy = await((it) -> 2 == it.max("perigee_service_instances") &&
-            it.max("perigee_service_snapshot_age_seconds") >= 0 && 1 == it.max("perigee_group_offset"));
+            it.max("perigee_service_snapshot_age_seconds") >= 0 && 1 == it.max("perigee_group_offset") &&
+            1 == it.max("perigee_feed_state") && it.max("perigee_feed_position") > 0);
         targets.clear();
         return healthy;
     }

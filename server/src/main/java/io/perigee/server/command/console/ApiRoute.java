@@ -14,6 +14,7 @@ enum ApiRoute
     SETTINGS("GET", "settings", Need.READ),
     TRANSACTIONS("GET", "transactions", Need.READ),
     SERVICES("GET", "services", Need.READ),
+    FEEDS("GET", "feeds", Need.READ),
     CLIENTS("GET", "clients", Need.READ),
     HISTORY("GET", "history", Need.READ),
     LATENCY("GET", "latency", Need.READ),

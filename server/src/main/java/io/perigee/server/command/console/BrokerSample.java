@@ -1,13 +1,16 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.client.FeedStatus;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.TransactionInfo;
+import io.perigee.protocol.FeedState;
 import io.perigee.server.command.admin.ExpiredMessages;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.ClusterTable;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ record BrokerSample(
      * @param expired    the first topics of groups in which retention has removed unread messages.
      * @param open       the first open transactions.
      * @param services   by name.
+     * @param feeds      the first ones, of which the lost ones come first.
      * @param totals     of all topics and groups.
      */
     record Content(
@@ -65,11 +69,14 @@ record BrokerSample(
         List<ExpiredMessages> expired,
         List<TransactionInfo> open,
         Map<String, ServiceSample> services,
+        List<FeedStatus> feeds,
         ClusterTable.Content totals)
     {
-        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), List.of(), Map.of(), null);
+        static final Content NONE =
+            new Content(0, Map.of(), Map.of(), List.of(), List.of(), List.of(), Map.of(), List.of(), null);
         private static final int SHOWN_TRANSACTIONS = 5;
         private static final int SHOWN_EXPIRED = 5;
+        private static final int SHOWN_FEEDS = 20;
 
         static Content read(final Admin admin, final Content previous, final SettledLags lags)
         {
@@ -95,7 +102,11 @@ record BrokerSample(
             final List<TransactionInfo> open = admin.listTransactions("", SHOWN_TRANSACTIONS);
             final Map<String, ServiceSample> services = ServiceSample.readAll(admin, listed, groups, previous.services);
 
-            return new Content(nowMs, topics, topicNames, groups, expired, open, services, new ClusterTable.Content(
+            final List<FeedStatus> feeds = !topics.containsKey(FeedStatus.TOPIC) ? List.of() :
+                admin.listFeeds().stream().sorted(Comparator.comparing((feed) -> FeedState.LOST != feed.state()))
+                .limit(SHOWN_FEEDS).toList();
+            return new Content(nowMs, topics, topicNames, groups, expired, open, services, feeds,
+                new ClusterTable.Content(
                 admin.protocolVersion(), topics.size(),
                 topics.values().stream().mapToLong((topic) -> topic.sum.messages()).sum(),
                 Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),

@@ -149,6 +149,15 @@ final class ClusterSample
         return table.text(true);
     }
 
+    /** The first feeds of each broker. A position is text, because it can exceed the numbers of JavaScript. */
+    String feeds()
+    {
+        final Table table = new Table("=broker", "=name", "=state", "=sinceMs", "=epoch", "=position");
+        brokers.forEach((broker) -> broker.content().feeds().forEach((feed) -> table.row(broker.name(), feed.name(),
+            feed.state().label(), feed.sinceMs(), feed.epoch(), Long.toString(feed.position()))));
+        return table.text(true);
+    }
+
     /** The first open transactions of each broker. */
     String transactions()
     {

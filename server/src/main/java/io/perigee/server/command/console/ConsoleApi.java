@@ -81,6 +81,7 @@ final class ConsoleApi implements AutoCloseable
             case BROKERS -> sampler.snapshot().brokers();
             case TRANSACTIONS -> sampler.snapshot().transactions();
             case SERVICES -> sampler.snapshot().services();
+            case FEEDS -> sampler.snapshot().feeds();
             case CLIENTS -> requestReplicas((replicas) -> clients(replicas, query));
             case DISCONNECT ->
                 requestReplicas((replicas) -> ClientList.nameAsJson(ClientList.disconnect(replicas, query.text("id"))));

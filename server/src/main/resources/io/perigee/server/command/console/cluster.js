@@ -44,13 +44,19 @@ const SERVICE_COLUMNS = [
   numbers('Retention used', 'retentionPercent', (percent) => percent === undefined ? format.count(percent) :
     percent >= RETENTION_WARNING_PERCENT ? badge('warn', `${percent} %`) : `${percent} %`),
 ];
+const FEED_STATES = {open: 'good', closed: 'info', lost: 'bad'};
+const FEED_COLUMNS = [
+  names('Feed', 'name'), column('State', 'state', (state) => badge(FEED_STATES[state], state)),
+  wide(column('Since', 'sinceMs', format.instant)), wide(numbers('Epoch', 'epoch')),
+  numbers('Position', 'position', format.text),
+];
 const only = (columns, ...keys) => columns.filter(({key}) => keys.includes(key));
 const firstOf = (view, {rows, total}) => link(href(view), `${rows.length} of ${format.count(total)}`);
 
 export async function overview({seconds = 300}, status) {
-  const [history, busiest, latest, failing, open, services, latency] = await Promise.all([
+  const [history, busiest, latest, failing, open, services, feeds, latency] = await Promise.all([
     api('history', {seconds}), api('topics', {sort: '-perSecond', limit: 5}), api('groups', {sort: '-lag', limit: 5}),
-    api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'), api('services'),
+    api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'), api('services'), api('feeds'),
     status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
   ]);
   const marked = (rows) => rows.map((row) => ({...row, stale: status.silent.includes(row.broker)}));
@@ -77,6 +83,9 @@ export async function overview({seconds = 300}, status) {
       ['If a service has stopped at a missed input: ',
         h('code', 'perigee groups skip NAME%instances --topic NAME%progress')]),
     table([brokerColumn(services), ...SERVICE_COLUMNS], marked(services))),
+    feeds.length > 0 && card('Feeds', h('small',
+      ['Up to 20 of each broker. To list all: ', h('code', 'perigee feeds')]),
+    table([brokerColumn(feeds), ...FEED_COLUMNS], marked(feeds))),
     open.length > 0 && card('Oldest open transactions', h('small',
       ['A producer of the group decides them, or ', h('code', 'perigee transactions commit|rollback --group GROUP')]),
     table([

@@ -130,7 +130,7 @@ class ClusterSampleTest
         }
 
         return new BrokerSample(name, new ClusterTable(), Map.of(), List.of(),
-            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), List.of(), Map.of(),
+            new BrokerSample.Content(NOW_MS, topics, names, groups, List.of(), List.of(), Map.of(), List.of(),
                 new ClusterTable.Content("2", topicCount, 0L, 0L, 0L, ClusterTable.ACTIVE)), isStale);
     }
 }
