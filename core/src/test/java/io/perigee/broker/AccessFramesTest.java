@@ -11,6 +11,8 @@ import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FeedQueryEncoder;
+import io.perigee.protocol.FeedRequestEncoder;
 import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GapReportEncoder;
 import io.perigee.protocol.GroupDeleteEncoder;
@@ -74,7 +76,7 @@ class AccessFramesTest extends AccessFixture
     /** Answers, and the datagrams of NameServers. */
     private static final Pattern NOT_FOR_BROKERS = Pattern.compile(".*Reply|SendAck|RunAck|GroupMembers|GroupInfo|" +
         "TransactionInfo|Records|RecordPart|PullEnd|DirectStart|.*Mark|LogBytes|LogRefusal|SnapshotPart|" +
-        ".*Notice|WaitList|PolicyPart|BlockPart|SharedOffer|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
+        ".*Notice|.*List|PolicyPart|BlockPart|SharedOffer|RouteQuery|BrokerRegister|BrokerUnregister|IdentityQuery");
 
     private long message;
     private long timer;
@@ -96,7 +98,8 @@ class AccessFramesTest extends AccessFixture
             {
                 return ErrorCode.MEMBER_CHANGE_INVALID;
             }
-            return "ClientDisconnect".equals(name) ? ErrorCode.CLIENT_NOT_FOUND : OK;
+            return "ClientDisconnect".equals(name) ? ErrorCode.CLIENT_NOT_FOUND :
+                "FeedRequest for a deletion".equals(name) ? ErrorCode.FEED_NOT_FOUND : OK;
         }
 
         @Override
@@ -314,6 +317,11 @@ class AccessFramesTest extends AccessFixture
         return Stream.of(
             new Case("LatencyQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new LatencyQueryEncoder()))),
             new Case("SettingsQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new SettingsQueryEncoder()))),
+            new Case("FeedQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new FeedQueryEncoder()).afterName(""))),
+            new Case("FeedRequest", "write:orders", ONLY, (t, c) ->
+                c.send(c.begin(new FeedRequestEncoder()).instanceId(1).feedName("xnas").topicName("orders"))),
+            new Case("FeedRequest for a deletion", "admin", ONLY, (t, c) ->
+                c.send(c.begin(new FeedRequestEncoder()).feedName("xnas").topicName(""))),
             new Case("WaitQuery", "client", ONLY, (t, c) -> c.send(c.begin(new WaitQueryEncoder()))),
             new Case("ClientQuery", "monitor", ONLY, (t, c) -> c.send(c.begin(new ClientQueryEncoder()))),
             new Case("ClientDisconnect", "admin", ONLY, (t, c) ->

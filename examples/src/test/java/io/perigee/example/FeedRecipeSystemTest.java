@@ -4,18 +4,21 @@ import io.perigee.classic.RealCluster;
 import io.perigee.classic.TestCluster.Topology;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
+import io.perigee.client.FeedStatus;
+import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.Publisher;
-import io.perigee.client.Step;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.process.Await;
 import io.perigee.process.ChildProcess;
 import io.perigee.process.JavaCommand;
 import io.perigee.process.ProcessCluster;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.IoUtil;
-import org.agrona.collections.MutableBoolean;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.collections.MutableLong;
+import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,30 +26,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-import static io.perigee.example.FeedRecipe.FENCED;
-import static io.perigee.example.FeedRecipe.KILLS;
-import static io.perigee.example.FeedRecipe.NUMBERS;
-import static io.perigee.example.FeedRecipe.STARTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Runs the main method of the feed of docs/recipes.md in processes, which get SIGKILL, SIGSTOP and SIGCONT. */
+/** Runs the feed of docs/recipes.md in processes, which get SIGKILL, SIGSTOP and SIGCONT. */
 @Tag("system")
-@Tag("long")
 @Timeout(900)
 class FeedRecipeSystemTest
 {
+    private static final Pattern PROGRAM = Pattern.compile("```java\n([^`]*\npublic class Numbers [^`]*)```");
+    private static final String TOPIC = "numbers";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int KILLS_PER_PAUSE = 10;
-    private static final int MAX_NUMBERS_BEFORE_KILL = 5_000;
+    private static final int MAX_LINES = 20;
+    private static final int MAX_NUMBERS_BEFORE_FAULT = 5_000;
 
     private final Random random = new Random(1);
-
     @TempDir
     private Path directory;
     private ProcessCluster feeds;
@@ -54,18 +59,27 @@ class FeedRecipeSystemTest
     private int startCount;
 
     @Test
-    void shouldResumeAfterEachKillOnOneBroker() throws IOException
+    void shouldResumeAfterAKillAndFenceAPausedInstance() throws IOException
     {
-        run(Topology.ONE_BROKER, ChannelPreference.IPC);
+        run(Topology.ONE_BROKER, ChannelPreference.IPC, 2);
     }
 
     @Test
-    void shouldResumeAfterEachKillInRaftGroup() throws IOException
+    @Tag("long")
+    void shouldResumeAfterEachFaultOnOneBroker() throws IOException
     {
-        run(Topology.RAFT_GROUP, ChannelPreference.UDP);
+        run(Topology.ONE_BROKER, ChannelPreference.IPC, 50);
     }
 
-    private void run(final Topology topology, final ChannelPreference channel) throws IOException
+    @Test
+    @Tag("long")
+    void shouldResumeAfterEachFaultInRaftGroup() throws IOException
+    {
+        run(Topology.RAFT_GROUP, ChannelPreference.UDP, 50);
+    }
+
+    /** Of each three instances, one is killed, one is paused, and one still runs when its successor starts. */
+    private void run(final Topology topology, final ChannelPreference channel, final int faults) throws IOException
     {
         try (RealCluster cluster = new RealCluster(topology, channel, directory);
             PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(cluster.nameServers()));
@@ -74,74 +88,60 @@ class FeedRecipeSystemTest
         {
             feeds = processes;
             admin = openAdmin.timeout(TIMEOUT);
-            admin.createTopic(NUMBERS, 1);
-            admin.createTopic(STARTS, 1);
-            FeedRecipe.compile(directory, (text) -> text.replace("127.0.0.1:9876", cluster.nameServers())).close();
-            awaitSteps(client);
-
-            for (int i = 0; i < KILLS; i++)
+            admin.createTopic(TOPIC, 4);
+            compile(cluster.nameServers());
+            ChildProcess former = start();
+            for (int i = 0; i < faults; i++)
             {
-                final ChildProcess feed = 0 == i % KILLS_PER_PAUSE ? takeOverFromPausedInstance() : start();
-                if (0 != random.nextInt(4)) // otherwise the kill closely follows the start message
-                {
-                    awaitNumbers(feed);
-                }
-                feed.checkAlive();
-                feed.kill();
-                IoUtil.delete(driverDirectory().toFile(), true);
+                final Path driver = driverDirectory();
+                former = 0 == i % 3 ? replaceKilled(former) : replaceLiving(former, 1 == i % 3);
+                IoUtil.delete(driver.toFile(), true);
             }
-            final ChildProcess last = start();
-            awaitNumbers(last);
-            last.kill();
-
-            FeedRecipe.assertEachNumberOnceInOrder(client, FeedRecipe.end(admin, NUMBERS));
+            former.kill();
+            assertEachNumberOnceInOrder(client, status().position());
         }
     }
 
-    /** A new Raft group refuses steps until its version gate has opened. */
-    private static void awaitSteps(final PerigeeClient client)
+    private void compile(final String nameServers) throws IOException
     {
-        final MutableBoolean isStored = new MutableBoolean();
-        try (Publisher probe = client.addIdempotentPublisher(STARTS, "", 0))
-        {
-            probe.ackHandler((sequence, count, status, queueId, offset, position, length) -> isStored.set(0 == status));
-            final Step step = new Step().send(probe.topic(), 0, new UnsafeBuffer(new byte[1]), 0, 1);
-            Await.until(() ->
-            {
-                probe.poll();
-                probe.rewind();
-                return probe.offer(step) > 0 && probe.awaitAnswers(TIMEOUT) && isStored.get();
-            });
-        }
+        final Matcher program = PROGRAM.matcher(Files.readString(Path.of("../docs/recipes.md")));
+        assertTrue(program.find(), "the page has no class Numbers");
+        assertTrue(program.group(1).lines().count() <= MAX_LINES);
+        final Path source = Files.writeString(
+            directory.resolve("Numbers.java"), program.group(1).replace("127.0.0.1:9876", nameServers));
+        ReleasedPrograms.compile(List.of(source), directory).close();
     }
 
-    private ChildProcess takeOverFromPausedInstance()
+    private ChildProcess replaceKilled(final ChildProcess former)
     {
-        final ChildProcess former = start();
-        awaitNumbers(former);
-        former.suspend(true);
+        former.checkAlive();
+        former.kill();
+        return start();
+    }
+
+    private ChildProcess replaceLiving(final ChildProcess former, final boolean isPaused)
+    {
+        former.suspend(isPaused);
         final ChildProcess successor = start();
-        awaitNumbers(successor);
         former.suspend(false);
-
         assertEquals(1, former.awaitExit(TIMEOUT));
-        assertTrue(former.errors().contains(FENCED), former::errors);
-        awaitNumbers(successor);
+        assertTrue(former.errors().contains(ErrorCode.PRODUCER_REPLACED.label()), former::errors);
         return successor;
     }
 
-    /** Returns when the start message of the instance is stored. */
+    /** Returns when the instance has stored some numbers. */
     private ChildProcess start()
     {
-        final long starts = FeedRecipe.end(admin, STARTS);
         final String channel = AeronClientContext.CHANNEL.name();
         startCount++;
         final ChildProcess feed = feeds.start("feed " + startCount, JavaCommand.of(
             directory + File.pathSeparator + System.getProperty("java.class.path"),
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx128m",
                 "-D" + channel + "=" + System.getProperty(channel), "-Dperigee.driver.directory=" + driverDirectory()),
-            "Feed", List.of())).guarded();
-        awaitEnd(feed, STARTS, starts + 1);
+            "Numbers", List.of())).guarded();
+        await(feed, () -> admin.listFeeds().stream().anyMatch((status) -> startCount == status.epoch()));
+        final long end = status().position() + random.nextInt(MAX_NUMBERS_BEFORE_FAULT);
+        await(feed, () -> status().position() >= end);
         return feed;
     }
 
@@ -151,17 +151,38 @@ class FeedRecipeSystemTest
         return directory.resolve("driver-" + startCount);
     }
 
-    private void awaitNumbers(final ChildProcess feed)
+    private FeedStatus status()
     {
-        awaitEnd(feed, NUMBERS, FeedRecipe.end(admin, NUMBERS) + 1 + random.nextInt(MAX_NUMBERS_BEFORE_KILL));
+        return admin.listFeeds().getFirst();
     }
 
-    private void awaitEnd(final ChildProcess feed, final String topic, final long end)
+    private static void await(final ChildProcess feed, final BooleanSupplier condition)
     {
         Await.until(() ->
         {
             feed.checkAlive();
-            return FeedRecipe.end(admin, topic) >= end;
+            return condition.getAsBoolean();
         });
+    }
+
+    private static void assertEachNumberOnceInOrder(final PerigeeClient client, final long end)
+    {
+        final IdleStrategy idle = client.context().idleStrategy().get();
+        final MutableLong count = new MutableLong();
+        final BitSet queues = new BitSet();
+        final MessageHandler check = (message) ->
+        {
+            assertEquals(count.incrementAndGet(), message.buffer().getLong(message.bodyOffset()), "the next number");
+            queues.set(message.queueId());
+        };
+        try (Subscriber numbers = client.addSubscriber(new Subscription().topic(TOPIC).inLogOrder()))
+        {
+            while (count.get() < end)
+            {
+                assertFalse(Thread.currentThread().isInterrupted(), "the numbers have not arrived");
+                idle.idle(numbers.poll(check, 1024));
+            }
+        }
+        assertEquals(4, queues.cardinality());
     }
 }

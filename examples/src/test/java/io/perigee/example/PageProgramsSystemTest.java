@@ -73,8 +73,8 @@ class PageProgramsSystemTest
             if (!CURRENT.programs().containsAll(RELEASED.programs()))
             {
                 run(programs, broker);
-                runCounter(programs, broker, "Feed", FeedRecipe.NUMBERS, 1);
-                runCounter(programs, broker, "Feed", FeedRecipe.NUMBERS, 1);
+                runCounter(programs, broker, "Feed", "numbers", 1);
+                runCounter(programs, broker, "Feed", "numbers", 1);
             }
         }
     }

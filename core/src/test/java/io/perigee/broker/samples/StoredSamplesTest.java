@@ -5,6 +5,8 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.Bookmark;
 import io.perigee.client.ClientContext;
+import io.perigee.client.Feed;
+import io.perigee.client.FeedStatus;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
@@ -59,6 +61,7 @@ class StoredSamplesTest
 {
     private static final long AFTER_RETRY_MS = TimeUnit.HOURS.toMillis(3);
     private static final long PLACEMENTS_TIME_MS = 1_799_172_000_000L;
+    private static final long FEEDS_TIME_MS = 1_799_560_000_000L;
     private static final int SEARCH_STEP = 7;
     private static final int TIMERS_VERSION = 4;
     private static final String RETRY_TOPIC = "%RETRY%risk";
@@ -314,6 +317,23 @@ class StoredSamplesTest
             assertEquals(List.of("b0 2 false", "b1 2 true", "b3 2 true"), admin.brokers("orders").stream()
                 .map((broker) -> broker.name() + " " + broker.writeQueueCount() + " " + broker.isAway()).toList());
             assertEquals(10, admin.queueOffsets("orders", 0).maxOffset());
+        }
+    }
+
+    @Test
+    void shouldResumeTheFeedsOfSnapshotAndLog()
+    {
+        final SampleCluster cluster =
+            new SampleCluster(FEEDS_TIME_MS).startAlone(new Sample("format-3-feeds").storage(1));
+
+        try (Admin admin = cluster.client().admin(); Feed feed = cluster.client().addFeed("both", "demo"))
+        {
+            // The last six digits of these positions are the checksums of "pub --feed".
+            assertEquals(List.of("both CLOSED 4 50", "early CLOSED 1 1", "late CLOSED 5 3"), admin.listFeeds().stream()
+                .map((it) -> it.name() + " " + it.state() + " " + it.epoch() + " " + it.position() / 1_000_000)
+                .toList());
+            assertEquals(50, feed.awaitPosition(Duration.ofSeconds(10)) / 1_000_000);
+            assertEquals(6, FeedStatus.of(admin.lastValue(FeedStatus.TOPIC, "both").record()).epoch());
         }
     }
 

@@ -101,6 +101,7 @@ public enum Feature
     LISTINGS(Listing::withPublishers),
     BROKER_LISTS((world) -> List.of(new Surveying(world))),
     WARM_UP((world) -> List.of(new WarmingUp(world))),
+    FEED((world) -> List.of(new Feeding(world))),
     PACKING((world) ->
     {
         world.checker.sends.areAlike = true;

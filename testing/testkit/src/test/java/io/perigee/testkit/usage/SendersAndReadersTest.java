@@ -2,6 +2,7 @@ package io.perigee.testkit.usage;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.CommittingHandler;
+import io.perigee.client.Feed;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Outputs;
@@ -130,6 +131,10 @@ class SendersAndReadersTest
         publisher.offer(new Step().send(publisher.topic(), outgoing("step"))
             .send(publisher.topic(), outgoing("timed step").deliverAtMs(1)));
         cluster.poll(client, publisher::poll);
+
+        final Feed feed = open(client.addFeed("prices", Shop.TOPIC));
+        feed.offer(1, outgoing("feed"));
+        cluster.poll(client, feed::poll);
 
         final TransactionPublisher transactions =
             open(client.addTransactionPublisher(Shop.TOPIC, "", "desk", new Committing()));
