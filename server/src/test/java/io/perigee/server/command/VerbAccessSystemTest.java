@@ -114,6 +114,9 @@ class VerbAccessSystemTest implements TransactionListener
         clients                 |                                       | reader    | monitor
         clients list            | --topic orders                        | reader    | monitor
         clients disconnect      | nobody                                | reader    | admin | CLIENT_NOT_FOUND
+        feeds                   |                                       | reader    | monitor
+        feeds list              |                                       | reader    | monitor
+        feeds delete            | nothing                               | reader    | admin | FEED_NOT_FOUND
         transactions            |                                       | stranger  | monitor
         transactions list       | --group shop                          | reader    | manager
         transactions show       | TRANSACTION                           | monitor   | mute
