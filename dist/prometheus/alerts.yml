@@ -51,6 +51,7 @@ groups:
           or (perigee_group_waiting_retries unless (perigee_group_dead_letters and perigee_group_expired_dead_letters))
           or ((perigee_service_instances or perigee_service_snapshot_expired) unless (perigee_service_instances
             and perigee_service_snapshot_expired and perigee_service_snapshot_age_seconds))
+          or (perigee_feed_position unless on (instance, feed) perigee_feed_state)
           or (perigee_gateway_brokers > 0 unless on (instance) perigee_gateway_stale)
           or (perigee_gateway_stale unless perigee_gateway_oneway_waiting)
           or (perigee_gateway_brokers unless on (instance) perigee_gateway_oneway_refused_total)

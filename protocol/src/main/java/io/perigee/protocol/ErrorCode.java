@@ -317,7 +317,7 @@ public enum ErrorCode
     FEED_OF_OTHER_USER(2092, "the feed name belongs to another user",
         "Run the feed as that user, or choose another name. A new or deleted name starts at the position 0."),
     /** An open feed cannot be deleted. */
-    FEED_IN_USE(2093, "the feed is open", "Stop it first."),
+    FEED_IN_USE(2093, "the feed is open", "Stop it first, and wait until it is closed or lost."),
     /** The broker has reached its limit of feed names. */
     TOO_MANY_FEEDS(2094, "the broker has 4096 feed names, or this user has 3072",
         "Delete names that are no longer used with 'perigee feeds delete NAME'."),
@@ -333,6 +333,8 @@ public enum ErrorCode
     /** A client has sent to the topic of the feeds' statuses, or tried to change it. */
     FEED_TOPIC_RESERVED(2098, "only the broker writes or changes the topic %FEEDS%",
         "Use another topic. To remove a feed, run 'perigee feeds delete NAME'."),
+    FEED_BROKER_NOT_NAMED(2099, "the topic is at several brokers, and a feed uses only one",
+        "Name one with addFeed(name, topic, broker) or --broker, and always the same: each has its own position."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

@@ -10,6 +10,8 @@ import org.agrona.MutableDirectBuffer;
  * The last status of a feed, as {@link FeedLayout} describes it. The body of its message is the label of the state, or
  * empty for a deletion, so that it is a tombstone. The last three components are decimal properties.
  *
+ * @param state      of the instance.
+ * @param epoch      of the instance, unique among all feeds of the broker.
  * @param sinceMs    the store time of the message.
  * @param instanceId lets an instance resume, and repeat its start.
  * @param ownerId    of the user who has started the feed first; 0 for a client that no policy limits.

@@ -367,10 +367,7 @@ public final class SendAdapter
         final int total = event.payloadLength;
         final long attributesLength = (long)event.keysLength + event.propertiesLength;
         if (event.keysLength < 0 || event.propertiesLength < 0 ||
-            event.messageCount < 1 && EventKind.SEND_STEP != event.kind ||
-            TimerTable.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId ||
-            FeedLayout.STATUS_ID == event.producerId ||
-            event.isOfFeed() && EventKind.SEND != event.kind && EventKind.SEND_BATCH != event.kind)
+            event.messageCount < 1 && EventKind.SEND_STEP != event.kind || hasForbiddenProducer(event))
         {
             return ErrorCode.REQUEST_INVALID;
         }
@@ -383,6 +380,13 @@ public final class SendAdapter
         final int maxBodyLength = EventKind.SEND_BATCH == event.kind ? maxPayloadLength : maxMessageLength;
         return total - attributesLength > maxBodyLength || attributesLength > maxAttributesLength ?
             ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.OK;
+    }
+
+    private static boolean hasForbiddenProducer(final BrokerEvent event)
+    {
+        return TimerTable.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId ||
+            FeedLayout.STATUS_ID == event.producerId ||
+            event.isOfFeed() && EventKind.SEND != event.kind && EventKind.SEND_BATCH != event.kind;
     }
 
     /** Read each field once: the frame may lie where its sender can write. */

@@ -342,7 +342,7 @@ class FeedTest extends ClientFixture
     void shouldNeedTheNameOfItsBrokerIfThereAreSeveral()
     {
         final Server second = new Server(1);
-        assertCode(ErrorCode.BROKER_NOT_NAMED, () -> client.addFeed(NAME, "orders").awaitPosition(TIMEOUT));
+        assertCode(ErrorCode.FEED_BROKER_NOT_NAMED, () -> client.addFeed(NAME, "orders").awaitPosition(TIMEOUT));
 
         try (Feed atFirst = client.addFeed(NAME, "orders", "b0"); Feed atSecond = client.addFeed(NAME, "orders", "b1"))
         {

@@ -69,6 +69,7 @@ public final class FeedRun
             final CommandException failure = Failures.translate(ex);
             throw new CommandException(failure.code(),
                 failure.getMessage() + "; the first " + feed.position() / CHECKSUMS + " messages are stored",
+                ErrorCode.PRODUCER_REPLACED == ex.code() ? "The other instance continues after them." :
                 failure.hint() + " The same command continues after them.", ex);
         }
 

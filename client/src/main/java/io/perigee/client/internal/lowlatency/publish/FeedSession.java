@@ -190,7 +190,7 @@ final class FeedSession
         }
         if (soleBroker.hasOtherThan(broker))
         {
-            stop(ErrorCode.BROKER_NOT_NAMED, soleBroker.explain(broker));
+            stop(ErrorCode.FEED_BROKER_NOT_NAMED, "feed '" + name + "' for '" + topic + "'");
         }
         return null == failure;
     }
