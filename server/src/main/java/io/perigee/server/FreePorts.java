@@ -6,12 +6,13 @@ import io.perigee.transport.TransportException;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Chooses free UDP ports, for servers that are found through their NameServer.
+ * Chooses ports that are free for UDP and TCP, for servers that are found through their NameServer.
  */
 public final class FreePorts
 {
@@ -38,13 +39,13 @@ public final class FreePorts
         for (int i = 0; i < ATTEMPTS; i++)
         {
             final int first = FIRST + Math.floorMod(NEXT.getAndAdd(count), RANGE);
-            if (IntStream.range(first, first + count).allMatch((port) -> isFree(host, port)))
+            if (IntStream.range(first, first + count).allMatch((port) -> isFree(host, port) && canListen(host, port)))
             {
                 return first;
             }
         }
 
-        throw new TransportException(ErrorCode.ADDRESS_IN_USE, "no " + count + " free UDP ports in a row at " + host);
+        throw new TransportException(ErrorCode.ADDRESS_IN_USE, "no " + count + " free ports in a row at " + host);
     }
 
     /** Whether this machine has an address. */
@@ -58,6 +59,19 @@ public final class FreePorts
         try (DatagramSocket socket = new DatagramSocket(HostNames.SYSTEM.await(host, port)))
         {
             return socket.isBound();
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
+    }
+
+    private static boolean canListen(final String host, final int port)
+    {
+        try (ServerSocket socket = new ServerSocket())
+        {
+            socket.bind(HostNames.SYSTEM.await(host, port));
+            return true;
         }
         catch (final IOException ignore)
         {
