@@ -151,6 +151,12 @@ public final class SimulatedCluster
         topology.isolate(apply("isolate", node));
     }
 
+    /** Limit the network of a process, in each direction; 0 ends the limit. Frames wait, and none is lost. */
+    public void limitRate(final Node node, final long bytesPerSecond)
+    {
+        topology.limitRate(apply("limit the rate of", node), bytesPerSecond);
+    }
+
     /** Undo all partitions. Connections that crossed one are lost, and opened again. */
     public void heal()
     {

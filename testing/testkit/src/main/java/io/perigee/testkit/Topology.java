@@ -131,6 +131,11 @@ final class Topology
         return node;
     }
 
+    void limitRate(final Node node, final long bytesPerSecond)
+    {
+        network.limitRate(node.address, bytesPerSecond);
+    }
+
     void partition(final Node one, final Node other)
     {
         network.partition(one.address, other.address, VirtualTime.FOREVER_NS);

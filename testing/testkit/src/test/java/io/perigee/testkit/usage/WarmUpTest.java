@@ -209,7 +209,7 @@ class WarmUpTest
         }
     }
 
-    @PerigeeSimulation(topics = "orders:1", replicas = 1, settings = "perigee.journal.retention.length=16m")
+    @PerigeeSimulation(topics = "orders:1", replicas = 1, settings = "perigee.journal.retention.length=32m")
     void shouldLeaveTheSpaceOfTheLogToRealMessages(final SimulatedCluster cluster) throws Exception
     {
         try (Shop shop = new Shop(cluster.nameServer());
@@ -259,6 +259,59 @@ class WarmUpTest
             cluster.advance(Duration.ofSeconds(4));
 
             assertComplete(client.warmUp());
+        }
+    }
+
+    /** All clients share the broker's link of 2 Mbit/s. */
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldNotQueueUpOnASlowLink(final SimulatedCluster cluster) throws Exception
+    {
+        try (Shop shop = new Shop(cluster.nameServer());
+            PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            PerigeeClient trader = PerigeeClient.connect(new ClientContext()))
+        {
+            final Publisher orders = trader.addPublisher("orders", 0);
+            orders.awaitConnected(TIMEOUT);
+            cluster.limitRate(cluster.leader(), 250_000);
+            final Delays delays = new Delays(cluster, orders);
+            cluster.poll(trader, delays::poll);
+
+            assertTrue(client.warmUp().messageCount() > 128);
+            assertTrue(shop.producer.warmUp().messageCount() > 128);
+
+            assertTrue(delays.count > 10 && delays.longestMs < 40, () -> delays.count + ", " + delays.longestMs);
+        }
+    }
+
+    /** Sends one order at a time, and notes the longest wait for an answer. */
+    private static final class Delays
+    {
+        private final SimulatedCluster cluster;
+        private final Publisher orders;
+        private long sentMs;
+        private long longestMs;
+        private int count;
+
+        Delays(final SimulatedCluster cluster, final Publisher orders)
+        {
+            this.cluster = cluster;
+            this.orders = orders;
+        }
+
+        int poll()
+        {
+            final int workCount = orders.poll();
+            final long nowMs = cluster.now().toEpochMilli();
+            if (0 != orders.inFlight())
+            {
+                longestMs = Math.max(longestMs, nowMs - sentMs);
+            }
+            else if (nowMs - sentMs >= 10 && orders.offer(BODY, 0, 8) > 0)
+            {
+                sentMs = nowMs;
+                count++;
+            }
+            return workCount;
         }
     }
 

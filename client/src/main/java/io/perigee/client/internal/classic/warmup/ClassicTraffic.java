@@ -13,6 +13,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.shared.warmup.ClientWarmUp;
 import io.perigee.client.internal.shared.warmup.WarmUpTime;
 import io.perigee.client.internal.shared.warmup.WarmUpTraffic;
+import io.perigee.client.internal.shared.warmup.WarmUpWindow;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.client.producer.SendCallback;
@@ -28,6 +29,7 @@ import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * Scratch messages of the classic API: a producer, and a consumer of the same kind as the application's. The consumer
@@ -49,14 +51,15 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final String topic;
     private final WarmUpTime time;
+    private final WarmUpWindow window;
     private Runnable pollConsumer = () -> {};
     private Runnable closeConsumer = () -> {};
-    private long sentCount;
 
     private ClassicTraffic(final String topic, final WarmUpTime time)
     {
         this.topic = topic;
         this.time = time;
+        window = new WarmUpWindow(time);
     }
 
     /** The traffic that runs the code of a producer, a push consumer or a lite pull consumer. */
@@ -82,7 +85,7 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
     {
         try
         {
-            for (int step = 0; step < STEPS_PER_ROUND + BURST && !time.isOver(); step++)
+            for (int step = 0; step < STEPS_PER_ROUND + BURST && await(window::hasRoom); step++)
             {
                 send(number + step, step < STEPS_PER_ROUND && 0 == step % STEPS_PER_SYNC_SEND);
                 if (step < STEPS_PER_ROUND)
@@ -101,7 +104,7 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
             Thread.currentThread().interrupt();
         }
 
-        time.await(() -> storedCount.get() == sentCount || null != failure.get());
+        await(() -> storedCount.get() == window.sentCount());
         if (null != failure.get() && !time.isOver())
         {
             throw failure(failure.get());
@@ -131,6 +134,17 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
     {
         closeConsumer.run();
         producer.shutdown();
+    }
+
+    /** @return false after a failure, and when the time is over. */
+    private boolean await(final BooleanSupplier condition)
+    {
+        time.await(() ->
+        {
+            window.onAnswers(storedCount.get());
+            return condition.getAsBoolean() || null != failure.get();
+        });
+        return null == failure.get() && !time.isOver();
     }
 
     private void start(final ClientConfig original) throws MQClientException
@@ -203,7 +217,7 @@ public final class ClassicTraffic implements WarmUpTraffic, SendCallback
 
         final long timeoutMs = time.remaining().toMillis();
         final boolean isSelected = 0 == variant / STEPS_PER_SYNC_SEND % 2;
-        sentCount++;
+        window.onSend();
         if (isSync)
         {
             onSuccess(isSelected ?

@@ -73,13 +73,14 @@ public final class PolledTraffic implements WarmUpTraffic
     private final String topic;
     private final Function<Subscription, Subscriber> opener;
     private final WarmUpTime time;
+    private final WarmUpWindow window;
     private final Runnable beforeRound;
     /** The offsets of the late subscriber at its last rewind; null before its first. */
     private long[] marks;
     /** Null without one. */
     private Subscriber late;
     private ErrorCode refusal = ErrorCode.OK;
-    private long offeredCount;
+    private int replayRound = FIRST_REPLAY_ROUND;
     private long storedCount;
     private long checksum;
     private int pollCount;
@@ -95,6 +96,7 @@ public final class PolledTraffic implements WarmUpTraffic
         this.opener = opener;
         this.time = time;
         this.beforeRound = beforeRound;
+        window = new WarmUpWindow(time);
         topic = SystemTopics.warmUp(broker);
     }
 
@@ -156,9 +158,10 @@ public final class PolledTraffic implements WarmUpTraffic
         send(number, BURST, LENGTHS[0]);
         send(number, 1, LONG_LENGTH);
         awaitAnswers();
-        // Each replay is twice as long as the last, so together they read all messages once.
-        if (1 == Integer.bitCount(number) && number >= FIRST_REPLAY_ROUND)
+        // Each replay is twice as long as the last, so together they read all messages once. It would fill a slow link.
+        if (number >= replayRound && window.isWide())
         {
+            replayRound = 2 * number;
             rewind();
         }
     }
@@ -247,11 +250,12 @@ public final class PolledTraffic implements WarmUpTraffic
         final Form form = FORMS[variant % FORMS.length];
         for (int i = 0; i < count;)
         {
-            final long result = offer(publisher, form, variant + i, length);
+            final long result =
+                window.hasRoom() ? offer(publisher, form, variant + i, length) : Publisher.BACK_PRESSURED;
             if (result > 0)
             {
                 i++;
-                offeredCount++;
+                window.onSend();
             }
             else if (Publisher.BACK_PRESSURED != result && Publisher.NOT_CONNECTED != result)
             {
@@ -305,7 +309,7 @@ public final class PolledTraffic implements WarmUpTraffic
             throw new PerigeeException(refusal, topic);
         }
         // Some polls have no ack handler that could count.
-        storedCount = offeredCount - inFlight();
+        storedCount = window.sentCount() - inFlight();
     }
 
     private int inFlight()
@@ -326,6 +330,7 @@ public final class PolledTraffic implements WarmUpTraffic
         {
             workCount += publishers.get(i).ackHandler(ackHandlers[pollCount / 3 % ackHandlers.length]).poll();
         }
+        window.onAnswers(window.sentCount() - inFlight());
         for (int i = 0; i < subscribers.size(); i++)
         {
             workCount += subscribers.get(i).poll(messageHandlers[pollCount % messageHandlers.length], POLL_LIMIT);

@@ -42,12 +42,17 @@ public final class WarmUpTime
 
     public boolean isOver()
     {
-        return clock.nanoTime() - startNs >= limitNs.getAsLong() || isCancelled();
+        return elapsedNs() >= limitNs.getAsLong() || isCancelled();
     }
 
     public Duration elapsed()
     {
-        return Duration.ofNanos(clock.nanoTime() - startNs);
+        return Duration.ofNanos(elapsedNs());
+    }
+
+    long elapsedNs()
+    {
+        return clock.nanoTime() - startNs;
     }
 
     /** At least a millisecond, so that it can be a timeout. */
