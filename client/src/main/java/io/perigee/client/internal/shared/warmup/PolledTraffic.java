@@ -75,8 +75,8 @@ public final class PolledTraffic implements WarmUpTraffic
     private final WarmUpTime time;
     private final WarmUpWindow window;
     private final Runnable beforeRound;
-    /** The offsets of the late subscriber at its last rewind; null before its first. */
-    private long[] marks;
+    /** The offsets of the late subscriber at its last rewind; none before its first. */
+    private long[] marks = {};
     /** Null without one. */
     private Subscriber late;
     private ErrorCode refusal = ErrorCode.OK;
@@ -144,8 +144,7 @@ public final class PolledTraffic implements WarmUpTraffic
         // The JVM notes the branches of a method only after its first 200 calls.
         if (1 == number && !subscribers.isEmpty())
         {
-            late = opener.apply(all().broker(broker).directRead(false));
-            subscribers.add(late);
+            openLate();
         }
         beforeRound.run();
         for (int step = 0; step < STEPS_PER_ROUND && !time.isOver(); step++)
@@ -189,7 +188,10 @@ public final class PolledTraffic implements WarmUpTraffic
         awaitAnswers();
     }
 
-    /** Have the late subscriber read again what it has read since the last call. */
+    /**
+     * Have a new late subscriber read what the last one has read. The first steps of a subscriber take branches of
+     * their own, which would otherwise discard the compiled code at the start of a real replay.
+     */
     public void rewind()
     {
         if (null == late || !late.isConnected())
@@ -197,16 +199,20 @@ public final class PolledTraffic implements WarmUpTraffic
             return;
         }
 
-        final long[] offsets = new long[SystemTopics.WARM_UP_QUEUES];
-        for (int queueId = 0; queueId < offsets.length; queueId++)
+        final long[] starts = marks;
+        marks = IntStream.range(0, SystemTopics.WARM_UP_QUEUES)
+            .mapToLong((queueId) -> late.nextOffset(late.topicId(topic), queueId)).toArray();
+        subscribers.remove(late);
+        late.closeNow();
+        openLate();
+        awaitConnections();
+        for (int queueId = 0; queueId < starts.length && late.isConnected(); queueId++)
         {
-            offsets[queueId] = late.nextOffset(late.topicId(topic), queueId);
-            if (null != marks && marks[queueId] >= 0)
+            if (starts[queueId] >= 0)
             {
-                late.seek(late.topicId(topic), queueId, marks[queueId]);
+                late.seek(late.topicId(topic), queueId, starts[queueId]);
             }
         }
-        marks = offsets;
     }
 
     @Override
@@ -222,14 +228,25 @@ public final class PolledTraffic implements WarmUpTraffic
         subscribers.forEach((subscriber) -> CloseHelper.quietClose(subscriber::closeNow));
     }
 
+    private void openLate()
+    {
+        late = opener.apply(all().broker(broker).directRead(false));
+        subscribers.add(late);
+    }
+
     /** The polls are few, because code that is compiled now would know no connected client. */
-    private void connect()
+    private void awaitConnections()
     {
         while (!areConnectedOrRefused() && !time.isOver())
         {
             IntStream.range(0, PAUSES_PER_CONNECTING_POLL).forEach((i) -> time.pause());
             poll();
         }
+    }
+
+    private void connect()
+    {
+        awaitConnections();
         if (!time.isCancelled())
         {
             // These calls throw the reason.
