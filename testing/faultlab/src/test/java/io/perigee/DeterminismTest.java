@@ -48,8 +48,9 @@ abstract class DeterminismTest
         "java.util.SplittableRandom",
         "java.security.SecureRandom");
 
-    /** Clocks of Agrona that only a Context may use, as its default. */
+    /** Clocks that only a Context may use, as its default. */
     private static final Set<String> BANNED_CLOCKS = Set.of(
+        "io.perigee.platform.host.WallClock",
         "org.agrona.concurrent.HighResolutionClock",
         "org.agrona.concurrent.OffsetEpochNanoClock",
         "org.agrona.concurrent.SystemEpochClock",

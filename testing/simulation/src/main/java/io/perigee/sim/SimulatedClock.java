@@ -1,6 +1,7 @@
 package io.perigee.sim;
 
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
@@ -8,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The clocks of one node. The monotonic clock starts anywhere; the wall clock can be stepped.
  */
-public final class SimulatedClock implements NanoClock, EpochClock
+public final class SimulatedClock implements NanoClock, EpochClock, EpochMicroClock
 {
     /** Start of the wall clock, the same in every run. */
     public static final long EPOCH_START_MS = 1_800_000_000_000L;
@@ -39,6 +40,13 @@ public final class SimulatedClock implements NanoClock, EpochClock
     public long time()
     {
         return EPOCH_START_MS + epochOffsetMs + TimeUnit.NANOSECONDS.toMillis(queue.nowNs() + queue.skippedNs());
+    }
+
+    @Override
+    public long microTime()
+    {
+        return TimeUnit.MILLISECONDS.toMicros(EPOCH_START_MS + epochOffsetMs) +
+            TimeUnit.NANOSECONDS.toMicros(queue.nowNs() + queue.skippedNs());
     }
 
     /** Step the wall clock; a negative delta goes back. */
