@@ -286,7 +286,12 @@ class SharedStreamTest extends StreamFixture
 
     private void assertAllReceived()
     {
-        Stream.of(hosts).forEach((host) -> host.readers.getFirst().assertReceived(sent));
+        for (final Host host : hosts)
+        {
+            host.readers.getFirst().assertReceived(sent);
+            // Two of these checks take as long as the timeout of its session.
+            publisher.poll();
+        }
     }
 
     private List<String> warnings()
