@@ -30,7 +30,7 @@
       <type name="varData" primitiveType="uint8" length="0"/>
     </composite>
     <composite name="sendHead" description="Follows the sequence in the first frame of each send">
-      <type name="bornTimestampMs" primitiveType="int64"/>
+      <type name="bornTimestampUs" primitiveType="int64" description="Microseconds since 1970"/>
       <type name="producerId" primitiveType="int64" description="0 if the producer is not idempotent, and for a step with inputs; -3 for a feed"/>
       <type name="producerSequence" primitiveType="int64" description="Of the first message; the position of a feed"/>
       <type name="producerEpoch" primitiveType="int32"/>
@@ -148,7 +148,7 @@
     <field name="tagHash" id="2" type="int32"/>
     <field name="topicId" id="3" type="uint16"/>
     <field name="queueId" id="4" type="uint16"/>
-    <field name="bornOffsetMs" id="5" type="int16" description="Added to the born time of that Send"/>
+    <field name="bornOffsetUs" id="5" type="int16" description="Added to the born time of that Send"/>
     <field name="keysLengthBytes" id="6" type="uint8"/>
     <field name="propertiesLengthBytes" id="7" type="uint8"/>
     <data name="payload" id="8" type="bytes"/>

@@ -5,6 +5,7 @@ import io.perigee.client.internal.shared.ClientMonitor;
 import io.perigee.client.internal.shared.NameServerAddresses;
 import io.perigee.client.internal.shared.SharedDefaults;
 import io.perigee.client.internal.shared.StreamSharing;
+import io.perigee.platform.host.WallClock;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
@@ -19,9 +20,9 @@ import io.perigee.transport.mux.OverflowTransport;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
@@ -155,7 +156,7 @@ public final class ClientContext extends Settings<ClientContext>
     private Path credentials;
     private DatagramTransport datagrams;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
-    private EpochClock epochClock = SystemEpochClock.INSTANCE;
+    private EpochClock epochClock = WallClock.INSTANCE;
     private RandomGenerator random;
     private Supplier<IdleStrategy> idleStrategy = () -> new BackoffIdleStrategy(100, 10, 1_000, 1_000_000);
 
@@ -466,6 +467,12 @@ public final class ClientContext extends Settings<ClientContext>
     public EpochClock epochClock()
     {
         return epochClock;
+    }
+
+    /** The same clock in microseconds. Its times are whole milliseconds unless it is an {@link EpochMicroClock} too. */
+    public EpochMicroClock epochMicroClock()
+    {
+        return WallClock.inMicroseconds(epochClock);
     }
 
     /**

@@ -129,7 +129,15 @@ public final class Step
      */
     public Step send(final PublishedTopic topic, final int queueId, final OutgoingMessage message)
     {
-        return add(topic, queueId, Choice.GIVEN, message);
+        return send(topic, queueId, message, (short)0);
+    }
+
+    /** The same for a relayed message, whose born time differs from that of the step. */
+    @Internal
+    public Step send(
+        final PublishedTopic topic, final int queueId, final OutgoingMessage message, final short bornOffsetUs)
+    {
+        return add(topic, queueId, Choice.GIVEN, message, bornOffsetUs);
     }
 
     /**
@@ -142,7 +150,7 @@ public final class Step
     public Step send(final PublishedTopic topic, final OutgoingMessage message)
     {
         final Choice choice = message.isByKey() ? Choice.BY_KEY : Choice.GIVEN;
-        return add(topic, message.queueId(), message.namesQueue() ? choice : Choice.OF_SENDER, message);
+        return add(topic, message.queueId(), message.namesQueue() ? choice : Choice.OF_SENDER, message, (short)0);
     }
 
     /**
@@ -326,7 +334,11 @@ public final class Step
     }
 
     private Step add(
-        final PublishedTopic topic, final int queueId, final Choice choice, final OutgoingMessage message)
+        final PublishedTopic topic,
+        final int queueId,
+        final Choice choice,
+        final OutgoingMessage message,
+        final short bornOffsetUs)
     {
         if (Delay.NONE != message.delayKind() && !message.isDueAt(topic.timeMs()))
         {
@@ -343,6 +355,7 @@ public final class Step
         StepLayout.putQueue(messages.buffer, row, 0, queueId);
         BatchEntry.putHeader(messages.buffer, row + StepLayout.ENTRY_OFFSET, message.keysLength(),
             message.propertiesLength(), message.bodyLength(), message.userFlag(), message.tagHash());
+        BatchEntry.putBornOffsetUs(messages.buffer, row + StepLayout.ENTRY_OFFSET, bornOffsetUs);
         message.copyPayload(messages.buffer, row + StepLayout.PAYLOAD_OFFSET);
         messages.add(topic, choice, length);
         return this;

@@ -42,12 +42,20 @@ public final class RingStage
      */
     public boolean hasNext()
     {
-        if (next <= cachedLimit)
-        {
-            return true;
-        }
+        return hasNoted() || noteAvailable();
+    }
+
+    /** Note which events are available now. Returns whether there is one. */
+    public boolean noteAvailable()
+    {
         cachedLimit = null == upstream ? ringBuffer.getCursor() : upstream.sequence.get();
 
+        return hasNoted();
+    }
+
+    /** Whether the event at {@link #next()} was available when that was last noted. */
+    public boolean hasNoted()
+    {
         return next <= cachedLimit;
     }
 

@@ -18,6 +18,8 @@ import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HeapCounters;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ServerTransport;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.status.CountersReader;
 
 import java.nio.file.Path;
@@ -116,7 +118,7 @@ public final class BrokerFixture implements AutoCloseable
             .transport(transport)
             .counterFactory(counters)
             .nanoClock(() -> nowNs)
-            .epochClock(this::epochMs)
+            .epochClock(new FineClock())
             .errorHandler(errors::add)
             .terminationHook(terminations::add)
             .set(THREADING, ThreadingMode.INVOKER)
@@ -285,5 +287,20 @@ public final class BrokerFixture implements AutoCloseable
     public void close()
     {
         stop();
+    }
+
+    private final class FineClock implements EpochClock, EpochMicroClock
+    {
+        @Override
+        public long time()
+        {
+            return epochMs();
+        }
+
+        @Override
+        public long microTime()
+        {
+            return epochBaseMs * 1_000 + nowNs / 1_000;
+        }
     }
 }

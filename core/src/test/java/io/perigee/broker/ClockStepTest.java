@@ -1,6 +1,7 @@
 package io.perigee.broker;
 
 import io.perigee.broker.search.SearchRequest;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,24 @@ class ClockStepTest extends RetryFixture
         fixture.start();
 
         assertDueAfter(FIRST_DELAY_NS / 2);
+    }
+
+    @Test
+    void shouldHoldTheMicrosecondsOfStoreTimesAcrossAStart()
+    {
+        for (int i = 0; i < 4; i++)
+        {
+            fixture.pass(TimeUnit.MICROSECONDS.toNanos(1_500_321));
+            send("before");
+            fixture.stepWallClock(-1_000);
+            fixture.killAndStart();
+            member = new TestMember(fixture, 1);
+            send("after");
+        }
+
+        final List<Long> times = records(TOPIC).stream().map(RecordView::storeTimestampNs).toList();
+        assertEquals(times.stream().sorted().toList(), times);
+        assertTrue(times.stream().anyMatch((timeNs) -> 0 != timeNs % 1_000_000), times::toString);
     }
 
     @Test

@@ -41,7 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class RunTest
 {
-    private static final long BORN_MS = 1_700_000_000_000L;
+    private static final long BORN_US = 1_700_000_000_000_000L;
     private static final int OK = ErrorCode.OK.status();
 
     @ParameterizedTest
@@ -158,7 +158,7 @@ class RunTest
     {
         try (Side side = new Side())
         {
-            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
+            final Send send = new Send(1, 0, 0, 0, BORN_US, 0, 0, 0, 0, new byte[10]);
             side.producer.deliver(side.encodeShort(send, send));
             assertEquals(ErrorCode.REQUEST_INVALID.status(), side.producer.closeStatus());
 
@@ -177,7 +177,7 @@ class RunTest
         try (Side side = new Side())
         {
             side.partLength = 1200;
-            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[2048]);
+            final Send send = new Send(1, 0, 0, 0, BORN_US, 0, 0, 0, 0, new byte[2048]);
             side.send(List.of(send, send), () -> 2);
 
             final List<Ack> acks = side.send(List.of(send, send, send), () -> 3);
@@ -191,7 +191,7 @@ class RunTest
         final List<Send> sends = new ArrayList<>();
         for (int i = 0; i < 30; i++)
         {
-            sends.add(new Send(1, i / 20, 0, 0, BORN_MS, 77, i, 0, 0, new byte[10]));
+            sends.add(new Send(1, i / 20, 0, 0, BORN_US, 77, i, 0, 0, new byte[10]));
         }
         try (Side side = new Side())
         {
@@ -221,7 +221,7 @@ class RunTest
         {
             try (Side side = new Side())
             {
-                final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
+                final Send send = new Send(1, 0, 0, 0, BORN_US, 0, 0, 0, 0, new byte[10]);
                 side.write(send, (encoder) -> {});
                 side.write(send, (encoder) -> {});
                 side.write(send, fault);
@@ -240,8 +240,8 @@ class RunTest
         try (Side side = new Side())
         {
             final List<Send> sends = List.of(
-                new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[8]),
-                new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[8]));
+                new Send(1, 0, 0, 0, BORN_US, 0, 0, 0, 0, new byte[8]),
+                new Send(1, 0, 0, 0, BORN_US, 0, 0, 0, 0, new byte[8]));
             side.send(sends, () -> 2);
             side.fixture.requireSlaves(1);
             side.fixture.pass(2_500_000_000L);
@@ -279,13 +279,13 @@ class RunTest
             final byte[] payload = new byte[length];
             random.nextBytes(payload);
             final int keysLength = 0 == random.nextInt(odds) ? random.nextInt(length + 1) : 0;
-            final long bornMs = BORN_MS + (0 == random.nextInt(50) ? random.nextLong() >> 20 : random.nextInt(9) - 4);
+            final long bornUs = BORN_US + (0 == random.nextInt(50) ? random.nextLong() >> 14 : random.nextInt(9) - 4);
             sends.add(new Send(
                 0 == random.nextInt(80) ? 9 : 1,
                 0 == random.nextInt(80) ? 65_536 * random.nextInt(2) + 2 * random.nextInt(2) : pick(random, odds) & 1,
                 pick(random, odds),
                 pick(random, odds),
-                bornMs,
+                bornUs,
                 producerId,
                 0 == producerId ? 0 : 0 == random.nextInt(80) ? Math.max(0, i - 3) : i,
                 keysLength,
@@ -299,7 +299,7 @@ class RunTest
     private static List<Send> alternating(final int count)
     {
         return IntStream.range(0, count)
-            .mapToObj((i) -> new Send(1, i % 2, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[i % 20])).toList();
+            .mapToObj((i) -> new Send(1, i % 2, 0, 0, BORN_US, 0, 0, 0, 0, new byte[i % 20])).toList();
     }
 
     private static int pick(final Random random, final int odds)
@@ -312,7 +312,7 @@ class RunTest
         int queueId,
         int tagHash,
         int userFlag,
-        long bornMs,
+        long bornUs,
         long producerId,
         long producerSequence,
         int keysLength,
@@ -387,7 +387,7 @@ class RunTest
             final SendEncoder encoder = new SendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
                 .sessionId(producer.sessionId).sequence(producer.nextSequence++)
                 .putPayload(send.payload, 0, Math.min(length, partLength));
-            encoder.head().bornTimestampMs(send.bornMs).producerId(send.producerId).producerEpoch(0)
+            encoder.head().bornTimestampUs(send.bornUs).producerId(send.producerId).producerEpoch(0)
                 .producerSequence(Math.max(send.producerSequence, ~send.producerSequence))
                 .isRepeated(send.producerSequence < 0 ? 1 : 0).payloadLengthBytes(length);
             encoder.message().topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash)
@@ -405,7 +405,7 @@ class RunTest
         {
             final long distance = 0 == send.producerId ? 0 : producer.nextSequence - modelSequence;
             return send.userFlag == model.userFlag && send.producerSequence == model.producerSequence + distance &&
-                Math.abs(send.bornMs - model.bornMs) <= Short.MAX_VALUE && send.queueId == (char)send.queueId;
+                Math.abs(send.bornUs - model.bornUs) <= Short.MAX_VALUE && send.queueId == (char)send.queueId;
         }
 
         /** Returns the length after the message header. */
@@ -413,7 +413,7 @@ class RunTest
         {
             return new ShortSendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
                 .sequence((int)producer.nextSequence++).tagHash(send.tagHash)
-                .topicId(send.topicId).queueId(send.queueId).bornOffsetMs((short)(send.bornMs - before.bornMs))
+                .topicId(send.topicId).queueId(send.queueId).bornOffsetUs((short)(send.bornUs - before.bornUs))
                 .keysLengthBytes((short)send.keysLength).propertiesLengthBytes((short)send.propertiesLength)
                 .putPayload(send.payload, 0, send.payload.length).encodedLength();
         }
@@ -421,7 +421,7 @@ class RunTest
         /** In a new session, follow a send with a damaged short one. Returns the outcomes and the session's end. */
         List<String> sendDamaged(final Random random, final boolean isAlone)
         {
-            final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 3, 4, new byte[20]);
+            final Send send = new Send(1, 0, 0, 0, BORN_US, 0, 0, 3, 4, new byte[20]);
             connect();
             write(send, (encoder) -> {});
             if (isAlone)
@@ -506,7 +506,7 @@ class RunTest
             view.buffer().getBytes(view.keysOffset(), payload);
 
             return List.of(view.type(), view.length(), view.term(), view.topicId(), view.queueId(), view.queueOffset(),
-                view.tagHash(), view.userFlag(), view.bornTimestampMs(), view.producerId(), view.producerSequence(),
+                view.tagHash(), view.userFlag(), view.bornTimestampNs(), view.producerId(), view.producerSequence(),
                 view.keysLength(), view.propertiesLength()) + HexFormat.of().formatHex(payload);
         }
 

@@ -105,7 +105,7 @@ public final class StepClient
             .epoch(epoch).logId(0).term(0).groupId(groupId)
             .messageCount(messageCount).conditionCount(conditionCount).inputCount(inputCount)
             .putPayload(rows, 0, Math.min(length, PART_LENGTH));
-        frame.head().bornTimestampMs(0).producerId(0).producerSequence(0).producerEpoch(0).isRepeated(0)
+        frame.head().bornTimestampUs(0).producerId(0).producerSequence(0).producerEpoch(0).isRepeated(0)
             .payloadLengthBytes(length);
         change.accept(frame);
         client.deliver(frame.encodedLength());

@@ -363,7 +363,7 @@ class TestClient
 
     private void putHead(final SendHeadEncoder head, final int length)
     {
-        head.bornTimestampMs(fixture.epochMs()).producerId(producerId).producerEpoch(producerEpoch)
+        head.bornTimestampUs(fixture.epochMs() * 1000).producerId(producerId).producerEpoch(producerEpoch)
             .producerSequence(Math.max(producerSequence, ~producerSequence)).isRepeated(producerSequence < 0 ? 1 : 0)
             .payloadLengthBytes(length);
     }

@@ -60,7 +60,7 @@ final class TestTransactions
         final TestClient client = connect();
         final SendHalfEncoder half = new SendHalfEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
             .sessionId(client.sessionId).sequence(client.nextSequence).putPayload(payload, 0, length);
-        half.head().bornTimestampMs(fixture.epochMs()).producerId(producerId).producerEpoch(0)
+        half.head().bornTimestampUs(fixture.epochMs() * 1000).producerId(producerId).producerEpoch(0)
             .producerSequence(Math.max(producerSequence, ~producerSequence)).isRepeated(producerSequence < 0 ? 1 : 0)
             .payloadLengthBytes(length);
         producerSequence++;

@@ -24,7 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class WaitingSpaceTest extends AccessFixture
 {
     private static final int RECORD_LENGTH = 1_000;
-    private static final String BODY = "x".repeat(RECORD_LENGTH - RecordLayout.maxRecordLength(0));
+    private static final int SENDER_LENGTH = 16;
+    private static final String BODY = "x".repeat(RECORD_LENGTH - RecordLayout.maxRecordLength(SENDER_LENGTH));
     private static final long DISK_LENGTH = 2_000_000;
 
     @Override

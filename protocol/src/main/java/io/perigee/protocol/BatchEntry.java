@@ -14,7 +14,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *    4  keysLength        i32
  *    8  propertiesLength  i32
  *   12  userFlag          i32
- *   16  tagHash           i64
+ *   16  tagHash           i32
+ *   20  bornOffsetUs      i16  added to the born time of a step; ignored in a batch
+ *   22  zeros
  *   24  keys, properties, body; then zeros up to the next multiple of 8
  * </pre>
  */
@@ -32,6 +34,7 @@ public final class BatchEntry
     private static final int PROPERTIES_LENGTH_OFFSET = 8;
     private static final int USER_FLAG_OFFSET = 12;
     private static final int TAG_HASH_OFFSET = 16;
+    private static final int BORN_OFFSET = 20;
 
     private BatchEntry()
     {
@@ -74,7 +77,7 @@ public final class BatchEntry
         buffer.putInt(offset + KEYS_LENGTH_OFFSET, keysLength, LITTLE_ENDIAN);
         buffer.putInt(offset + PROPERTIES_LENGTH_OFFSET, propertiesLength, LITTLE_ENDIAN);
         buffer.putInt(offset + USER_FLAG_OFFSET, userFlag, LITTLE_ENDIAN);
-        buffer.putLong(offset + TAG_HASH_OFFSET, tagHash, LITTLE_ENDIAN);
+        buffer.putLong(offset + TAG_HASH_OFFSET, Integer.toUnsignedLong((int)tagHash), LITTLE_ENDIAN);
 
         final int end = HEADER_LENGTH + keysLength + propertiesLength + bodyLength;
         final int length = BitUtil.align(end, ALIGNMENT);
@@ -216,7 +219,19 @@ public final class BatchEntry
      */
     public static long tagHash(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + TAG_HASH_OFFSET, LITTLE_ENDIAN);
+        return buffer.getInt(offset + TAG_HASH_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** The born time of a message of a step, less that of the step. */
+    public static short bornOffsetUs(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getShort(offset + BORN_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** Set that after the header. */
+    public static void putBornOffsetUs(final MutableDirectBuffer buffer, final int offset, final short bornOffsetUs)
+    {
+        buffer.putShort(offset + BORN_OFFSET, bornOffsetUs, LITTLE_ENDIAN);
     }
 
     /**

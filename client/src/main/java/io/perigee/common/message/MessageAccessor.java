@@ -2,6 +2,7 @@ package io.perigee.common.message;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.classic.message.CompactProperties;
+import io.perigee.journal.record.RecordView;
 
 import java.util.Map;
 
@@ -24,6 +25,12 @@ public final class MessageAccessor
     public static void putProperty(final Message msg, final String name, final String value)
     {
         msg.putProperty(name, value);
+    }
+
+    /** Give a message the times of a stored one, and the name of its sender. */
+    public static void stamp(final MessageExt msg, final RecordView record, final String sender)
+    {
+        msg.stamp(record, sender);
     }
 
     /**

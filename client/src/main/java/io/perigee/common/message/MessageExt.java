@@ -1,9 +1,11 @@
 package io.perigee.common.message;
 
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.OffsetMessageId;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A stored message.
@@ -18,8 +20,11 @@ public class MessageExt extends Message
     private long queueOffset;
     private int sysFlag;
     private long bornTimestamp;
+    private long bornTimestampNs;
     private SocketAddress bornHost;
     private long storeTimestamp;
+    private long storeTimestampNs;
+    private String sender = "";
     private SocketAddress storeHost;
     private String msgId;
     private long commitLogOffset;
@@ -54,8 +59,10 @@ public class MessageExt extends Message
     {
         this.queueId = queueId;
         this.bornTimestamp = bornTimestamp;
+        bornTimestampNs = TimeUnit.MILLISECONDS.toNanos(bornTimestamp);
         this.bornHost = bornHost;
         this.storeTimestamp = storeTimestamp;
+        storeTimestampNs = TimeUnit.MILLISECONDS.toNanos(storeTimestamp);
         this.storeHost = storeHost;
         this.msgId = msgId;
     }
@@ -146,6 +153,35 @@ public class MessageExt extends Message
     public void setBornTimestamp(final long bornTimestamp)
     {
         this.bornTimestamp = bornTimestamp;
+        bornTimestampNs = TimeUnit.MILLISECONDS.toNanos(bornTimestamp);
+    }
+
+    /** The born time in nanoseconds since 1970, with whole microseconds. RocketMQ has no such method. */
+    public long getBornTimestampNs()
+    {
+        return bornTimestampNs;
+    }
+
+    /** The store time in the same unit. */
+    public long getStoreTimestampNs()
+    {
+        return storeTimestampNs;
+    }
+
+    /** As {@link RecordView#sender()}: the sender that the broker has authenticated, or an empty text. */
+    public String getSender()
+    {
+        return sender;
+    }
+
+    /** Take the times and the sender of a stored message. */
+    void stamp(final RecordView record, final String senderName)
+    {
+        bornTimestamp = record.bornTimestampMs();
+        bornTimestampNs = record.bornTimestampNs();
+        storeTimestamp = record.storeTimestampMs();
+        storeTimestampNs = record.storeTimestampNs();
+        sender = senderName;
     }
 
     /**
@@ -187,6 +223,7 @@ public class MessageExt extends Message
     public void setStoreTimestamp(final long storeTimestamp)
     {
         this.storeTimestamp = storeTimestamp;
+        storeTimestampNs = TimeUnit.MILLISECONDS.toNanos(storeTimestamp);
     }
 
     /**

@@ -3,7 +3,10 @@ package io.perigee.broker.append;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * The header of the next record of a deferred message, by the names of a plain one. Several fields have other meanings
@@ -18,7 +21,8 @@ public final class RecordFields
     public long tagHash;
     public int userFlag;
     public long bornDelayMs;
-    public long bornTimestampMs;
+    public long bornTimestampUs;
+    public SenderField sender = SenderField.NONE;
     public long producerId;
     public long producerSequence;
     public int producerEpoch;
@@ -31,6 +35,7 @@ public final class RecordFields
     /** Of a copy: further properties, from offset 0. */
     DirectBuffer added;
     int addedLength;
+    private final SenderField copiedSender = new SenderField("");
 
     /** Start with the fields of a stored message, without those of its producer. */
     public RecordFields copyOf(final RecordView source)
@@ -42,7 +47,8 @@ public final class RecordFields
         tagHash = source.tagHash();
         userFlag = source.userFlag();
         bornDelayMs = 0;
-        bornTimestampMs = source.bornTimestampMs();
+        bornTimestampUs = TimeUnit.NANOSECONDS.toMicros(source.bornTimestampNs());
+        sender = copiedSender.copyOf(source);
         producerId = 0;
         producerSequence = 0;
         producerEpoch = source.originLength();
@@ -75,6 +81,7 @@ public final class RecordFields
     /** Let a copy consist of its header. */
     public void dropPayload()
     {
+        sender = SenderField.NONE;
         keysLength = 0;
         propertiesLength = 0;
         bodyLength = 0;
@@ -83,6 +90,6 @@ public final class RecordFields
     /** Of a copy. */
     public int recordLength()
     {
-        return RecordLayout.maxRecordLength(keysLength + propertiesLength + addedLength + bodyLength);
+        return RecordLayout.maxRecordLength(sender.length() + keysLength + propertiesLength + addedLength + bodyLength);
     }
 }

@@ -8,10 +8,14 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.Position;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
+
+import static io.perigee.journal.record.RecordTimes.US_PER_MS;
 
 /**
  * Writes records to the log. Part of the sequencer.
@@ -34,6 +38,7 @@ public final class RecordWriter
     private final LogAppender appender;
     private final Position durable;
     private final EpochClock epochClock;
+    private final EpochMicroClock microClock;
     private final ClockRecorder clock;
     private final AppendBudget space;
     private final UncommittedMetadata uncommitted;
@@ -48,7 +53,9 @@ public final class RecordWriter
     private final long waitingReserveLength;
     private final long startReserveLength;
     private long windowLimit;
-    private long lastStoreTimestampMs;
+    private long storeTimestampUs;
+    /** The store time before the last reading of the clock. */
+    private long formerTimestampUs;
     private long clockMs;
     private long majorityLimit = AppendBudget.UNLIMITED;
     private long term;
@@ -74,11 +81,12 @@ public final class RecordWriter
         waitingReserveLength = Math.min(ctx.journal().get(JournalContext.METADATA_RESERVE), windowLength) / 2;
         startReserveLength = Math.min(MAX_START_RESERVE_LENGTH, windowLength / START_RESERVES_PER_SEGMENT);
         epochClock = ctx.epochClock();
+        microClock = ctx.epochMicroClock();
         clock = new ClockRecorder(ctx, this, clockTable);
         versions = ctx.versions();
         waiting = new WaitingSpace(ctx, log.retention(), this);
         tableSpace = new TableSpace(ctx.get(BrokerContext.TABLES_HEAP));
-        lastStoreTimestampMs = log.lastStoreTimestampMs();
+        storeTimestampUs = endUs(log.lastStoreTimestampMs());
     }
 
     /** Longest keys, properties and body of a record. */
@@ -139,16 +147,23 @@ public final class RecordWriter
      */
     public void readClock()
     {
-        clockMs = epochClock.time();
-        lastStoreTimestampMs =
-            lastStoreTimestampMs - clockMs > MAX_HOLD_MS ? clockMs : Math.max(lastStoreTimestampMs, clockMs);
+        final long clockUs = microClock.microTime();
+        clockMs = clockUs / US_PER_MS;
+        formerTimestampUs = storeTimestampUs;
+        storeTimestampUs = storeTimestampMs() - clockMs > MAX_HOLD_MS ? clockUs : Math.max(storeTimestampUs, clockUs);
+    }
+
+    /** Return to the store time before the last reading, which has met a step that no TERM record has stored yet. */
+    public void takeBackReading()
+    {
+        storeTimestampUs = formerTimestampUs;
     }
 
     /** Continue with the log's last store time until the next reading: only a TERM record may change the clock. */
     public void continueStoreTime()
     {
         final long lastMs = appender.lastStoreTimestampMs();
-        lastStoreTimestampMs = 0 == lastMs ? epochClock.time() : lastMs;
+        storeTimestampUs = 0 == lastMs ? microClock.microTime() : endUs(lastMs);
     }
 
     public ClockRecorder clock()
@@ -171,7 +186,19 @@ public final class RecordWriter
     /** Store time of the records that are written now. */
     public long storeTimestampMs()
     {
-        return lastStoreTimestampMs;
+        return storeTimestampUs / US_PER_MS;
+    }
+
+    /** The same in microseconds. */
+    public long storeTimestampUs()
+    {
+        return storeTimestampUs;
+    }
+
+    /** Whether a record of this length can be stored at all. */
+    public boolean fitsSegment(final long recordLength)
+    {
+        return recordLength <= windowLength;
     }
 
     /**
@@ -262,7 +289,8 @@ public final class RecordWriter
     /** The same for the record of a deferred message, with its header. Returns where its keys begin instead. */
     public int claim(final RecordFields fields, final int keysLength, final int propertiesLength, final int bodyLength)
     {
-        final int record = claim(RecordLayout.EXTENSION_LENGTH + keysLength + propertiesLength + bodyLength);
+        final int extraLength = RecordLayout.EXTENSION_LENGTH + fields.sender.length();
+        final int record = claim(extraLength + keysLength + propertiesLength + bodyLength);
         if (record < 0)
         {
             return record;
@@ -271,12 +299,12 @@ public final class RecordWriter
         appender.header().type(fields.type)
             .termAndTopic(term, fields.topicId)
             .queueOffset(fields.queueOffset)
-            .storeTimestampAndQueue(lastStoreTimestampMs, fields.queueId)
+            .storeTimestampAndQueue(storeTimestampMs(), fields.queueId)
             .tagHashAndUserFlag(fields.tagHash, fields.userFlag)
             .bornDelayAndLengths(fields.bornDelayMs, keysLength, propertiesLength)
             .extension(fields.producerId, fields.producerSequence, fields.producerEpoch, fields.reconsumeCount,
-            fields.bornTimestampMs);
-        return record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
+            RecordTimes.bornField(storeTimestampUs, fields.bornTimestampUs)).stamp(fields.sender);
+        return record + RecordLayout.HEADER_LENGTH + extraLength;
     }
 
     /**
@@ -438,7 +466,7 @@ public final class RecordWriter
             appender.header().type(type)
                 .termAndTopic(term, topicId)
                 .queueOffset(0)
-                .storeTimestampAndQueue(lastStoreTimestampMs, 0)
+                .storeTimestampAndQueue(storeTimestampMs(), 0)
                 .tagHashAndUserFlag(0, 0)
                 .bornDelayAndLengths(0, 0, 0);
         }
@@ -462,6 +490,12 @@ public final class RecordWriter
     private boolean isServing()
     {
         return positions.term().hasBegun() && !positions.term().isFollowing();
+    }
+
+    /** The log remembers only the millisecond of its last record, so no later one may be stored before its end. */
+    private static long endUs(final long timeMs)
+    {
+        return (timeMs + 1) * US_PER_MS - 1;
     }
 
     private long messageLimit()

@@ -19,6 +19,7 @@ import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.platform.host.CpuBudget;
+import io.perigee.platform.host.WallClock;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Obstacle;
@@ -36,8 +37,8 @@ import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.CountedErrorHandler;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.nio.file.Path;
@@ -243,7 +244,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     private ServerTransport transport;
     private CounterFactory counterFactory;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
-    private EpochClock epochClock = SystemEpochClock.INSTANCE;
+    private EpochClock epochClock = WallClock.INSTANCE;
     private ErrorHandler errorHandler;
     private Consumer<ErrorCode> terminationHook;
     private BrokerCounters counters;
@@ -460,6 +461,12 @@ public final class BrokerContext extends Settings<BrokerContext>
     public EpochClock epochClock()
     {
         return epochClock;
+    }
+
+    /** The same clock in microseconds. Its times are whole milliseconds unless it is an {@link EpochMicroClock} too. */
+    public EpochMicroClock epochMicroClock()
+    {
+        return WallClock.inMicroseconds(epochClock);
     }
 
     public BrokerContext epochClock(final EpochClock epochClock)

@@ -216,7 +216,7 @@ public final class Dispatcher implements Duty
         final long position = reader.position();
         boolean isPlain = 0 == buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
         int count = 0;
-        int distance = BatchLayout.FIRST_ENTRY_OFFSET;
+        int distance = RecordLayout.headerLength(buffer, record);
         while (distance < reader.length())
         {
             final int entry = record + distance;
@@ -231,7 +231,7 @@ public final class Dispatcher implements Duty
                 queue = pass(topicId, BatchLayout.queueId(buffer, record, entry));
                 isPlain &= 0 == BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry);
             }
-            final int alike = BatchLayout.countAlike(buffer, entry, record + reader.length());
+            final int alike = BatchLayout.countAlike(buffer, record, entry, record + reader.length());
             final int stride = BatchLayout.entryLength(buffer, entry);
             if (null != queue && !queue.append(
                 BatchLayout.queueOffset(buffer, record, entry),

@@ -92,7 +92,7 @@ final class StatusWriter
         final TopicQueue queue = topics.byName(SystemTopics.FEEDS).queue(0);
         fields.inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
         fields.userFlag = status.state().number();
-        fields.bornTimestampMs = status.sinceMs();
+        fields.bornTimestampUs = writer.storeTimestampUs();
         fields.producerId = FeedLayout.STATUS_ID;
         fields.producerSequence = feed.position;
         fields.producerEpoch = status.epoch();

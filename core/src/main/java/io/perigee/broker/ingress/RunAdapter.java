@@ -59,6 +59,9 @@ final class RunAdapter
     /** Sequence of the frame after the last message; 0 if no message can follow. */
     private long nextSequence;
     private long startPosition;
+    /** The distance of the first entry, and the room for all. Both depend on the length of the sender. */
+    private int firstDistance;
+    private int room;
     private int length;
     private int count;
     /** Length of each entry while all are short and equally long, otherwise 0. */
@@ -79,7 +82,7 @@ final class RunAdapter
     {
         return EventKind.SEND == send.kind && !send.isRepeated && send.queueId == (char)send.queueId &&
             (0 != send.producerId || 0 == send.producerSequence && 0 == send.producerEpoch) &&
-            BatchLayout.entryLength(true, send.payloadLength) < maxLength;
+            BatchLayout.entryLength(true, send.payloadLength) < maxLength - send.session.sender.length();
     }
 
     /**
@@ -98,8 +101,9 @@ final class RunAdapter
         }
 
         final int entry = slab.offset(startPosition);
-        final int payload = BatchLayout.putEntry(
-            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET, 0, isFull, send.payloadLength, 0);
+        firstDistance = BatchLayout.FIRST_ENTRY_OFFSET + send.session.sender.length();
+        room = maxLength - send.session.sender.length();
+        final int payload = BatchLayout.putEntry(entries, entry, firstDistance, 0, isFull, send.payloadLength, 0);
         if (isFull)
         {
             BatchLayout.putQueue(entries, entry, send.queueId, 0);
@@ -157,7 +161,7 @@ final class RunAdapter
         }
 
         final int payload = addEntry(send.topicId, send.queueId, (int)send.tagHash, send.userFlag,
-            send.keysLength, send.propertiesLength, send.payloadLength, send.bornTimestampMs);
+            send.keysLength, send.propertiesLength, send.payloadLength, send.bornTimestampUs);
         if (NO_ROOM == payload)
         {
             return false;
@@ -203,7 +207,7 @@ final class RunAdapter
         final int propertiesLength = getInt(base, fields + MessageFieldsDecoder.propertiesLengthBytesEncodingOffset());
         final int queueId = getInt(base, fields + MessageFieldsDecoder.queueIdEncodingOffset());
         final long producerSequence = getLong(base, head + SendHeadDecoder.producerSequenceEncodingOffset());
-        final long bornMs = getLong(base, head + SendHeadDecoder.bornTimestampMsEncodingOffset());
+        final long bornUs = getLong(base, head + SendHeadDecoder.bornTimestampUsEncodingOffset());
         if (!isNextSend(base, block, producerSequence) ||
             payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
             payloadLength > frameLength - PAYLOAD_OFFSET ||
@@ -215,10 +219,10 @@ final class RunAdapter
         final int topicId = getInt(base, fields + MessageFieldsDecoder.topicIdEncodingOffset());
         final int tagHash = getInt(base, fields + MessageFieldsDecoder.tagHashEncodingOffset());
         final int userFlag = getInt(base, fields + MessageFieldsDecoder.userFlagEncodingOffset());
-        event.session.sendModel.set(nextSequence, event, producerSequence, bornMs, userFlag);
+        event.session.sendModel.set(nextSequence, event, producerSequence, bornUs, userFlag);
 
         return addPayload(
-            addEntry(topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, bornMs),
+            addEntry(topicId, queueId, tagHash, userFlag, keysLength, propertiesLength, payloadLength, bornUs),
             buffer, offset + PAYLOAD_OFFSET, payloadLength, producerSequence);
     }
 
@@ -230,7 +234,7 @@ final class RunAdapter
         final byte[] base = buffer.byteArray();
         final long block = Words.address(buffer, offset, SHORT_PAYLOAD_OFFSET) + BLOCK;
         final int topicAndQueue = getInt(base, block + ShortSendDecoder.topicIdEncodingOffset());
-        final int bornAndLengths = getInt(base, block + ShortSendDecoder.bornOffsetMsEncodingOffset());
+        final int bornAndLengths = getInt(base, block + ShortSendDecoder.bornOffsetUsEncodingOffset());
         final int payloadLength = getInt(base, block + ShortSendDecoder.BLOCK_LENGTH);
         final int queueId = topicAndQueue >>> Short.SIZE;
         final int keysLength = (char)(bornAndLengths >>> Byte.SIZE) >>> Byte.SIZE;
@@ -246,7 +250,7 @@ final class RunAdapter
 
         final int tagHash = getInt(base, block + ShortSendDecoder.tagHashEncodingOffset());
         final int payload = addEntry((char)topicAndQueue, queueId, tagHash, model.userFlag,
-            keysLength, propertiesLength, payloadLength, model.bornTimestampMs + (short)bornAndLengths);
+            keysLength, propertiesLength, payloadLength, model.bornTimestampUs + (short)bornAndLengths);
 
         return addPayload(payload, buffer, offset + SHORT_PAYLOAD_OFFSET, payloadLength, producerSequence);
     }
@@ -291,21 +295,21 @@ final class RunAdapter
         final int keysLength,
         final int propertiesLength,
         final int payloadLength,
-        final long bornMs)
+        final long bornUs)
     {
-        final long bornOffsetMs = bornMs - event.bornTimestampMs;
+        final long bornOffsetUs = bornUs - event.bornTimestampUs;
         final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
         final boolean isFull = !isSameQueue ||
             0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
         final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
-        if (bornOffsetMs != (short)bornOffsetMs || entryLength > maxLength - length || !slab.extend(entryLength))
+        if (bornOffsetUs != (short)bornOffsetUs || entryLength > room - length || !slab.extend(entryLength))
         {
             return NO_ROOM;
         }
 
         final int entry = slab.offset(startPosition) + length;
         final int payload = BatchLayout.putEntry(
-            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, (int)bornOffsetMs);
+            entries, entry, firstDistance + length, count, isFull, payloadLength, (int)bornOffsetUs);
         if (isFull)
         {
             BatchLayout.putQueue(entries, entry, queueId, 0);

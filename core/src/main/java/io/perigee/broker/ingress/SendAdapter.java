@@ -228,7 +228,7 @@ public final class SendAdapter
         event.keysLength = send.keysLengthBytes();
         event.propertiesLength = send.propertiesLengthBytes();
         event.tagHash = send.tagHash();
-        event.bornTimestampMs = model.bornTimestampMs + send.bornOffsetMs();
+        event.bornTimestampUs = model.bornTimestampUs + send.bornOffsetUs();
         event.producerId = model.producerId;
         event.producerSequence = model.producerSequence(event.requestSequence);
         event.isRepeated = false;
@@ -246,7 +246,7 @@ public final class SendAdapter
         event.kind = EventKind.SEND;
         readMessage(event, sendDecoder.message());
         event.session.sendModel.set(
-            event.requestSequence, event, event.producerSequence, event.bornTimestampMs, event.userFlag);
+            event.requestSequence, event, event.producerSequence, event.bornTimestampUs, event.userFlag);
         return true;
     }
 
@@ -392,7 +392,7 @@ public final class SendAdapter
     /** Read each field once: the frame may lie where its sender can write. */
     private static void readHead(final BrokerEvent event, final SendHeadDecoder head)
     {
-        event.bornTimestampMs = head.bornTimestampMs();
+        event.bornTimestampUs = head.bornTimestampUs();
         event.producerId = head.producerId();
         event.producerSequence = head.producerSequence();
         event.producerEpoch = head.producerEpoch();

@@ -5,6 +5,7 @@ import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.protocol.LastValueBounds.MOST_KEYS;
@@ -21,7 +22,7 @@ public record LastValueLimits(int maxKeys, int maxLengthBytes)
 {
     static final LastValueLimits NONE = new LastValueLimits(0, 0);
     static final int BODY_LENGTH = 2 * Integer.BYTES;
-    static final int MOST_RECORD_LENGTH = RecordLayout.maxRecordLength(MOST_LENGTH);
+    static final int MOST_RECORD_LENGTH = RecordLayout.maxRecordLength(SenderField.MAX_LENGTH + MOST_LENGTH);
 
     /** Counted for each value besides its length: its header, and its place in the table. */
     private static final int OVERHEAD_LENGTH = 160;

@@ -293,7 +293,7 @@ public final class ProducerTable implements ReplicatedTable
         final int epoch = record.producerEpoch();
         final int length = record.length();
         long sequence = record.producerSequence();
-        int distance = BatchLayout.FIRST_ENTRY_OFFSET;
+        int distance = record.bodyOffset() - record.offset();
         while (distance < length)
         {
             final int entry = record.offset() + distance;

@@ -20,7 +20,7 @@ public final class BrokerEvent
     public int propertiesLength;
     public int messageCount;
     public long tagHash;
-    public long bornTimestampMs;
+    public long bornTimestampUs;
     public long producerId;
     public long producerSequence;
     public int producerEpoch;
@@ -150,7 +150,7 @@ public final class BrokerEvent
         propertiesLength = other.propertiesLength;
         messageCount = other.messageCount;
         tagHash = other.tagHash;
-        bornTimestampMs = other.bornTimestampMs;
+        bornTimestampUs = other.bornTimestampUs;
         producerId = other.producerId;
         producerSequence = other.producerSequence;
         producerEpoch = other.producerEpoch;

@@ -5,7 +5,7 @@ package io.perigee.broker.request;
  */
 public final class SendModel
 {
-    public long bornTimestampMs;
+    public long bornTimestampUs;
     public long producerId;
     public int producerEpoch;
     public int userFlag;
@@ -19,14 +19,14 @@ public final class SendModel
         final long newSequence,
         final BrokerEvent producer,
         final long newProducerSequence,
-        final long newBornTimestampMs,
+        final long newBornTimestampUs,
         final int newUserFlag)
     {
         sequence = newSequence;
         producerId = producer.producerId;
         producerEpoch = producer.producerEpoch;
         producerSequence = newProducerSequence;
-        bornTimestampMs = newBornTimestampMs;
+        bornTimestampUs = newBornTimestampUs;
         userFlag = newUserFlag;
     }
 

@@ -195,7 +195,7 @@ public final class OldRetryDrain implements Feature.Timed, WaitingSpace.Holder
     private boolean isDropped(final OldRetry lost)
     {
         final RecordFields end = replacing(new RecordFields(), lost.position());
-        end.bornTimestampMs = writer.storeTimestampMs();
+        end.bornTimestampUs = writer.storeTimestampUs();
         return writer.claim(waitingUntil(end, 0), 0, 0, 0) >= 0 && writer.publishMetadata() > 0;
     }
 

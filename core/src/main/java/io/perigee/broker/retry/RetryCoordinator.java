@@ -207,7 +207,7 @@ public final class RetryCoordinator implements Feature
     {
         final int length = origin.encode(message, position, topic, topic.startsWith(RETRY_TOPIC_PREFIX));
         final int ownLength = message.propertiesLength() - message.originLength();
-        final int payloadLength = message.keysLength() + ownLength + message.bodyLength();
+        final int payloadLength = message.senderLength() + message.keysLength() + ownLength + message.bodyLength();
         final int room = Math.min(RecordLayout.U16_MAX - ownLength, maxRecordPayloadLength - payloadLength);
         if (length <= room)
         {

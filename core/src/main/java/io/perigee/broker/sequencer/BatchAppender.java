@@ -7,6 +7,7 @@ import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchBuilder;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.BatchEntry;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -44,7 +45,7 @@ final class BatchAppender
         final int leastLength =
             batch.payloadLength - batch.messageCount * (BatchEntry.HEADER_LENGTH - BatchLayout.SHORT_HEADER_LENGTH);
         boolean fits = batch.messageCount > 1 && leastLength <= BatchBuilder.MAX_LENGTH;
-        entries.begin(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
+        entries.begin(batch.session.sender, queue.topicId(), queue.queueId(), queue.nextAppendOffset);
         for (int entry = offset; fits && entry < offset + batch.payloadLength;)
         {
             final int payloadLength = BatchEntry.payloadLength(source, entry);
@@ -55,7 +56,7 @@ final class BatchAppender
         }
         length = fits ? entries.pack() : 0;
 
-        return fits && length <= writer.maxPayloadLength();
+        return fits && batch.session.sender.length() + length <= writer.maxPayloadLength();
     }
 
     /** Append the batch that was prepared last. */
@@ -67,7 +68,7 @@ final class BatchAppender
             return begun;
         }
         final long startPosition = writer.appendPosition();
-        final int record = writer.claim(RecordLayout.EXTENSION_LENGTH + length);
+        final int record = claim(writer, batch, length);
         if (record < 0)
         {
             return SendAdmission.onNoRoom(batch, record);
@@ -78,10 +79,10 @@ final class BatchAppender
         }
 
         final long position = log.position();
-        putHeader(writer, entries.type(), batch, queue,
+        final int first = putHeader(writer, entries.type(), batch, queue,
             BatchEntry.tagHash(source, offset), BatchEntry.userFlag(source, offset));
-        entries.write(log.buffer(), record + BatchLayout.FIRST_ENTRY_OFFSET);
-        batch.position = position + BatchLayout.FIRST_ENTRY_OFFSET;
+        entries.write(log.buffer(), record + first);
+        batch.position = position + first;
         batch.queueOffset = queue.nextAppendOffset;
         batch.recordLength = entries.entryLength(0);
         batch.endPosition = writer.publish();
@@ -92,8 +93,14 @@ final class BatchAppender
         return DONE;
     }
 
-    /** Write the header of a claimed batch record, for a batch, a run or a step. It describes the first message. */
-    static void putHeader(
+    /** Claim a batch record with entries of this length, for a batch, a run or a step. */
+    static int claim(final RecordWriter writer, final BrokerEvent send, final int entriesLength)
+    {
+        return writer.claim(RecordLayout.EXTENSION_LENGTH + send.session.sender.length() + entriesLength);
+    }
+
+    /** Write the header of that record, which describes the first message. Returns the distance of the first entry. */
+    static int putHeader(
         final RecordWriter writer,
         final int type,
         final BrokerEvent send,
@@ -106,8 +113,10 @@ final class BatchAppender
             .queueOffset(queue.nextAppendOffset)
             .storeTimestampAndQueue(writer.storeTimestampMs(), queue.queueId())
             .tagHashAndUserFlag(tagHash, userFlag)
-            .bornDelayAndLengths(writer.storeTimestampMs() - send.bornTimestampMs, 0, 0)
-            .extension(send.producerId, send.producerSequence, send.producerEpoch, 0, send.bornTimestampMs);
+            .bornDelayAndLengths(0, 0, 0)
+            .extension(send.producerId, send.producerSequence, send.producerEpoch, 0,
+            RecordTimes.bornField(writer.storeTimestampUs(), send.bornTimestampUs)).stamp(send.session.sender);
+        return SendAdmission.headersLength(send);
     }
 
     private AppendResult begin(final BrokerEvent batch)
@@ -116,7 +125,7 @@ final class BatchAppender
         {
             return AppendResult.UNFINISHED;
         }
-        final int recordLength = RecordLayout.maxRecordLength(length);
+        final int recordLength = SendAdmission.headersLength(batch) + length;
         final AppendResult room = 0 == batch.producerId ? admission.checkSpace(batch, recordLength, 1) :
             admission.checkRoomForChain(batch, RecordLayout.HEADER_LENGTH + recordLength, recordLength, 2);
         if (DONE != room || 0 == batch.producerId)

@@ -160,7 +160,7 @@ public final class LogSequencer
      */
     public int follow(final Server follower, final long nowNs)
     {
-        if (!stage.hasNext())
+        if (!stage.noteAvailable())
         {
             return 0;
         }
@@ -237,7 +237,7 @@ public final class LogSequencer
      */
     public int lead(final long nowNs)
     {
-        if (!stage.hasNext() && !isFeatureDue(nowNs))
+        if (!stage.noteAvailable() && !isFeatureDue(nowNs))
         {
             return 0;
         }
@@ -388,7 +388,7 @@ public final class LogSequencer
             }
             else
             {
-                writer.continueStoreTime();
+                writer.takeBackReading();
             }
         }
         if (isClockStored || !isBetweenEvents())

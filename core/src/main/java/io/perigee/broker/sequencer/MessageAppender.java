@@ -9,6 +9,7 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.record.RecordType;
 import io.perigee.platform.invariant.Invariant;
 import io.perigee.protocol.BatchEntry;
@@ -56,6 +57,8 @@ final class MessageAppender
     private int userFlag;
     private long tagHash;
     private boolean keepsLastValues;
+    private int bornOffsetUs;
+    /** Of the extension and the sender. */
     private int extensionLength;
     private int copiedLength;
 
@@ -108,6 +111,7 @@ final class MessageAppender
         step.queueId = queue.queueId();
         keepsLastValues = null != lastValues.topic(step.topicId);
         readFields(source, entry);
+        bornOffsetUs = BatchEntry.bornOffsetUs(source, entry);
         budget.spendOnStepRecord(payloadLength());
 
         return appendRecord(step, queue.nextAppendOffset, BatchEntry.payloadOffset(entry));
@@ -211,8 +215,9 @@ final class MessageAppender
         fields.inQueue(event.topicId, event.queueId, 0);
         fields.tagHash = event.tagHash;
         fields.userFlag = event.userFlag;
-        fields.bornDelayMs = writer.storeTimestampMs() - event.bornTimestampMs;
-        fields.bornTimestampMs = event.bornTimestampMs;
+        fields.bornDelayMs = 0;
+        fields.bornTimestampUs = event.bornTimestampUs;
+        fields.sender = event.session.sender;
         fields.producerId = event.producerId;
         fields.producerSequence = event.producerSequence;
         fields.producerEpoch = event.producerEpoch;
@@ -227,6 +232,7 @@ final class MessageAppender
         bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
         userFlag = event.userFlag;
         tagHash = event.tagHash;
+        bornOffsetUs = 0;
     }
 
     private void readFields(final UnsafeBuffer source, final int entry)
@@ -236,6 +242,7 @@ final class MessageAppender
         bodyLength = BatchEntry.bodyLength(source, entry);
         userFlag = BatchEntry.userFlag(source, entry);
         tagHash = BatchEntry.tagHash(source, entry);
+        bornOffsetUs = 0;
     }
 
     /**
@@ -324,15 +331,14 @@ final class MessageAppender
     {
         if (EventKind.SEND_DEFERRED == event.kind)
         {
-            extensionLength = RecordLayout.EXTENSION_LENGTH;
+            extensionLength = RecordLayout.EXTENSION_LENGTH + fields.sender.length();
             return writer.claim(fields, keysLength, propertiesLength, bodyLength);
         }
 
-        final long storeTimestampMs = writer.storeTimestampMs();
-        final long bornDelayMs = storeTimestampMs - event.bornTimestampMs;
+        final long bornField = RecordTimes.bornField(writer.storeTimestampUs(), event.bornTimestampUs + bornOffsetUs);
         final boolean isExtended = RecordHeaderEncoder.needsExtension(
-            event.producerId, event.producerSequence, event.producerEpoch, 0, bornDelayMs);
-        extensionLength = isExtended ? RecordLayout.EXTENSION_LENGTH : 0;
+            event.producerId, event.producerSequence, event.producerEpoch, 0, bornField);
+        extensionLength = (isExtended ? RecordLayout.EXTENSION_LENGTH : 0) + event.session.sender.length();
         final int record = writer.claim(extensionLength + payloadLength());
         if (record < 0)
         {
@@ -342,14 +348,15 @@ final class MessageAppender
         log.header().type(RecordType.MESSAGE)
             .termAndTopic(writer.term(), event.topicId)
             .queueOffset(queueOffset)
-            .storeTimestampAndQueue(storeTimestampMs, event.queueId)
+            .storeTimestampAndQueue(writer.storeTimestampMs(), event.queueId)
             .tagHashAndUserFlag(tagHash, userFlag)
-            .bornDelayAndLengths(bornDelayMs, keysLength, propertiesLength);
+            .bornDelayAndLengths(bornField, keysLength, propertiesLength);
         if (isExtended)
         {
             final long sequence = event.producerSequence + (event.isOfFeed() ? 0 : index);
-            log.header().extension(event.producerId, sequence, event.producerEpoch, 0, event.bornTimestampMs);
+            log.header().extension(event.producerId, sequence, event.producerEpoch, 0, bornField);
         }
+        log.header().stamp(event.session.sender);
         if (index < event.messageCount - 1)
         {
             log.header().continueBatch();

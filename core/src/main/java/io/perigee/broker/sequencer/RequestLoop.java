@@ -68,7 +68,9 @@ final class RequestLoop
     }
 
     /**
-     * Process the ring's events until one has to wait, or the limit of events for one duty cycle is reached.
+     * Process the ring's events until one has to wait, or the limit of events for one duty cycle is reached. An event
+     * that has come after the cycle's reading of the clock waits for the next one, or it would be stored before it was
+     * offered.
      *
      * @param leadership the Raft leader state; null unless this broker leads a Raft group.
      * @return the amount of work done.
@@ -77,7 +79,7 @@ final class RequestLoop
     {
         final boolean writesLog = server.writesLog();
         int workCount = 0;
-        while (workCount < FRAMES_PER_CYCLE && stage.hasNext() &&
+        while (workCount < FRAMES_PER_CYCLE && stage.hasNoted() &&
             (!writesLog || chain.isOpen() || writer.hasWindow()))
         {
             final BrokerEvent event = ring.get(stage.next());

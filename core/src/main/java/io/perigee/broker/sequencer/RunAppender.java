@@ -12,7 +12,6 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.BatchPacker;
-import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.platform.invariant.Invariant;
@@ -96,9 +95,9 @@ final class RunAppender
         final TopicQueue first = firstQueue(run);
         final boolean isBatch = null != first && (run.stride > 0 || findQueues(run, first)) &&
             lastValues.fitsRun(run, entries, slab.offset(run.slabPosition)) &&
-            0 == writer.room(RecordLayout.maxRecordLength(run.payloadLength), 1);
+            0 == writer.room(SendAdmission.headersLength(run) + run.payloadLength, 1);
         final int length = isBatch && 0 == run.stride ? pack(run) : run.payloadLength;
-        final int record = isBatch ? writer.claim(RecordLayout.EXTENSION_LENGTH + length) : 0;
+        final int record = isBatch ? BatchAppender.claim(writer, run, length) : 0;
         run.status = OK;
         if (!isBatch || RecordWriter.STORAGE_FULL == record)
         {
@@ -170,12 +169,12 @@ final class RunAppender
     {
         final boolean isPacked = length < run.payloadLength;
         run.producerSequence = run.isOfFeed() ? run.lastProducerSequence : run.producerSequence;
-        BatchAppender.putHeader(
+        final int firstDistance = BatchAppender.putHeader(
             writer, isPacked ? RecordType.PACKED_BATCH : RecordType.BATCH, run, first, run.tagHash, run.userFlag);
-        run.position = log.position() + BatchLayout.FIRST_ENTRY_OFFSET;
+        run.position = log.position() + firstDistance;
         run.endPosition = run.position + length;
 
-        final int start = record + BatchLayout.FIRST_ENTRY_OFFSET;
+        final int start = record + firstDistance;
         if (isPacked)
         {
             packer.write(log.buffer(), start);
@@ -204,7 +203,7 @@ final class RunAppender
         Invariant.checkEqual(run.endPosition, endPosition, "a run is acknowledged at the end of its record");
         if (0 == run.stride)
         {
-            lastValues.onAppended(log.buffer(), record, run.position - BatchLayout.FIRST_ENTRY_OFFSET);
+            lastValues.onAppended(log.buffer(), record, run.position - firstDistance);
         }
     }
 
@@ -288,7 +287,7 @@ final class RunAppender
         single.payloadLength = BatchLayout.payloadLength(entries, entry);
         single.keysLength = BatchLayout.keysLength(entries, entry);
         single.propertiesLength = BatchLayout.propertiesLength(entries, entry);
-        single.bornTimestampMs += BatchLayout.bornOffsetMs(entries, entry);
+        single.bornTimestampUs += BatchLayout.bornOffset(entries, entry);
         single.producerSequence += 0 == run.producerId ? 0 : run.doneCount;
         if (BatchLayout.isFull(entries, entry))
         {

@@ -48,7 +48,7 @@ import static io.perigee.broker.sequencer.AppendResult.REFUSED;
 public final class SendAdmission
 {
     /** Length of a record's header, with the extension that holds the producer's id and sequence. */
-    static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
+    private static final int HEADERS_LENGTH = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
     /** The bytes that a scratch message takes in the log on average, rounded up. */
     private static final int SCRATCH_LENGTH = 128;
 
@@ -164,7 +164,8 @@ public final class SendAdmission
             return null == status ? NOT_READY : refuse(event, status);
         }
         if (kind.hasMessage() &&
-            !writer.waiting().hasRoom(event.session.user, RecordLayout.maxRecordLength(event.payloadLength)))
+            !writer.waiting().hasRoom(
+                event.session.user, RecordLayout.maxRecordLength(event.session.sender.length() + event.payloadLength)))
         {
             return refuse(event, event.session.refuseWaiting("send", topics.nameOf(event.topicId)));
         }
@@ -222,15 +223,19 @@ public final class SendAdmission
         {
             return writer.hasRoomForWaiting(HEADERS_LENGTH) ? DONE : refuse(event, ErrorCode.STORAGE_FULL);
         }
+        final int headersLength = headersLength(event);
         if (1 == event.messageCount)
         {
-            return checkSpace(event, event.payloadLength + HEADERS_LENGTH + RecordLayout.ALIGNMENT, 1);
+            // The settings leave room for the longest message, but not for its sender.
+            return writer.fitsSegment(event.payloadLength + headersLength) ?
+                checkSpace(event, event.payloadLength + headersLength + RecordLayout.ALIGNMENT, 1) :
+                refuse(event, ErrorCode.MESSAGE_TOO_LARGE);
         }
 
         final long recordsLength =
-            event.payloadLength + event.messageCount * (long)(HEADERS_LENGTH - BatchEntry.HEADER_LENGTH);
+            event.payloadLength + event.messageCount * (long)(headersLength - BatchEntry.HEADER_LENGTH);
         final long longestLength =
-            event.payloadLength - (event.messageCount - 1L) * BatchEntry.HEADER_LENGTH + HEADERS_LENGTH;
+            event.payloadLength - (event.messageCount - 1L) * BatchEntry.HEADER_LENGTH + headersLength;
 
         return checkRoomForChain(event, recordsLength, longestLength, event.messageCount);
     }
@@ -267,6 +272,12 @@ public final class SendAdmission
         event.status = status.status();
         event.endPosition = 0;
         return REFUSED;
+    }
+
+    /** The longest header of a record of a send, with its extension and sender. */
+    static int headersLength(final BrokerEvent send)
+    {
+        return HEADERS_LENGTH + send.session.sender.length();
     }
 
     /** Whether the topic exists, and the sender may not write to it. */

@@ -19,7 +19,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 import static io.perigee.broker.sequencer.AppendResult.DONE;
 import static io.perigee.broker.sequencer.AppendResult.REFUSED;
 import static io.perigee.broker.sequencer.AppendResult.UNFINISHED;
-import static io.perigee.broker.sequencer.SendAdmission.HEADERS_LENGTH;
+import static io.perigee.broker.sequencer.SendAdmission.headersLength;
 
 /**
  * Appends a step, which is an atomic send of several messages and group offsets, as a chain of records. Part of the
@@ -210,8 +210,8 @@ final class StepAppender
 
         return sends.checkRoomForChain(
             step,
-            offsetsLength + step.stepMessagesLength() + (long)recordCount * HEADERS_LENGTH,
-            Math.max(offsetsLength, HEADERS_LENGTH + longestLength),
+            offsetsLength + step.stepMessagesLength() + (long)recordCount * headersLength(step),
+            Math.max(offsetsLength, headersLength(step) + longestLength),
             1 + recordCount);
     }
 
@@ -222,7 +222,7 @@ final class StepAppender
     private static boolean isBatch(final BrokerEvent step)
     {
         return step.messageCount > 1 && !isPlain(step) &&
-            step.stepMessagesLength() <= BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET;
+            step.stepMessagesLength() <= BatchLayout.MAX_LENGTH - headersLength(step);
     }
 
     private static boolean isPlain(final BrokerEvent step)
@@ -232,7 +232,7 @@ final class StepAppender
 
     private AppendResult appendBatch(final BrokerEvent step, final UnsafeBuffer payload, final int offset)
     {
-        final int record = writer.claim(RecordLayout.EXTENSION_LENGTH + step.stepMessagesLength());
+        final int record = BatchAppender.claim(writer, step, step.stepMessagesLength());
         if (record < 0)
         {
             return SendAdmission.onNoRoom(step, record);
@@ -241,16 +241,16 @@ final class StepAppender
         final TopicQueue first = admission.queue(0);
         final int firstEntry = offset + StepLayout.ENTRY_OFFSET;
         final long position = log.position();
-        BatchAppender.putHeader(writer, RecordType.BATCH, step, first,
+        final int distance = BatchAppender.putHeader(writer, RecordType.BATCH, step, first,
             BatchEntry.tagHash(payload, firstEntry), BatchEntry.userFlag(payload, firstEntry));
-        step.position = position + BatchLayout.FIRST_ENTRY_OFFSET;
+        step.position = position + distance;
         step.queueOffset = first.nextAppendOffset;
         step.recordLength = StepLayout.messageLength(payload, offset);
 
         int length = 0;
         for (int i = 0; i < step.messageCount; i++)
         {
-            length += putEntry(record, BatchLayout.FIRST_ENTRY_OFFSET + length, i, payload, firstEntry + length);
+            length += putEntry(record, distance + length, i, payload, firstEntry + length);
         }
         Invariant.checkEqual(length, step.stepMessagesLength(), "the entries of a step fill its batch record");
         step.endPosition = writer.publish();
@@ -270,7 +270,8 @@ final class StepAppender
         final TopicQueue queue = admission.queue(index);
         final int entry = record + distance;
         final int length = BatchEntry.payloadLength(payload, source);
-        final int keys = BatchLayout.putEntry(buffer, entry, distance, index, true, length, 0);
+        final int keys = BatchLayout.putEntry(
+            buffer, entry, distance, index, true, length, BatchEntry.bornOffsetUs(payload, source));
         BatchLayout.putQueue(buffer, entry, queue.queueId(), queue.nextAppendOffset++);
         BatchLayout.putFields(buffer, entry, queue.topicId(),
             (int)BatchEntry.tagHash(payload, source), BatchEntry.userFlag(payload, source),

@@ -178,7 +178,7 @@ public final class SnapshotAppender implements Feature.Timed
 
         fields.inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
         fields.userFlag = copy.isManifest ? copies.manifestFlag : copies.id;
-        fields.bornTimestampMs = writer.storeTimestampMs();
+        fields.bornTimestampUs = writer.storeTimestampUs();
         final int body = writer.claim(fields, 0, 0, copy.body.length);
         if (body < 0)
         {

@@ -3,6 +3,7 @@ package io.perigee.broker.session;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.StoredPolicy;
+import io.perigee.journal.record.SenderField;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
@@ -53,6 +54,7 @@ final class Admission
         }
 
         final Principal principal = session.identity.principal();
+        session.sender = new SenderField(principal.asSender());
         if (Principal.Kind.USER == principal.kind())
         {
             session.user = users.computeIfAbsent(principal.name(), (name) -> new User(ctx, name));

@@ -3,6 +3,7 @@ package io.perigee.broker.session;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Caller;
 import io.perigee.broker.state.Term;
+import io.perigee.journal.record.SenderField;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -47,6 +48,8 @@ public abstract class Session
 
     /** Set when the link opens; null for shared memory and plain UDP. */
     public Identity identity;
+    /** Set with it: stands in the records of its messages. */
+    public SenderField sender = SenderField.NONE;
     /** Set with it; null unless the policy limits the session. */
     public User user;
     /** Receiver: the links of its principal; null without an identity. */

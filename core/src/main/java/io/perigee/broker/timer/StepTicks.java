@@ -59,7 +59,7 @@ final class StepTicks
         {
             final TopicQueue queue = topic.queue(0);
             fields.inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
-            fields.bornTimestampMs = writer.storeTimestampMs();
+            fields.bornTimestampUs = writer.storeTimestampUs();
             final int body = writer.claim(fields, 0, 0, StepTick.LENGTH);
             if (body < 0)
             {

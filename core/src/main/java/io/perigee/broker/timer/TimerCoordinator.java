@@ -316,7 +316,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         if (writer.clock().hasStepped(nowNs))
         {
             // The next duty cycle stores that step first.
-            writer.continueStoreTime();
+            writer.takeBackReading();
             return 0;
         }
 

@@ -4,7 +4,9 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 
+import static io.perigee.journal.record.RecordTimes.US_PER_MS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
@@ -84,7 +86,8 @@ public final class TimerRecords
         timer.topicId = RECALLS;
         timer.tagHash = order;
         timer.userFlag = (int)(order >>> Integer.SIZE);
-        timer.bornTimestampMs = ANY_TOPIC == topicId ? Math.max(0, timer.bornTimestampMs) : -topicId;
+        timer.bornTimestampUs = ANY_TOPIC == topicId ? Math.max(0, timer.bornTimestampUs) : -topicId * US_PER_MS;
+        timer.sender = SenderField.NONE;
     }
 
     /** Mark a recall whose message may be recalled or deleted already. */

@@ -371,7 +371,7 @@ public final class TopicTable implements ReplicatedTable
         final int end = start + record.length();
         final int firstTopicId = record.topicId();
         final Topic firstTopic = byId(firstTopicId);
-        int entry = start + BatchLayout.FIRST_ENTRY_OFFSET;
+        int entry = record.bodyOffset();
         while (entry < end)
         {
             final int topicId = BatchLayout.topicId(buffer, start, entry);

@@ -160,7 +160,8 @@ final class TransactionWriter
         final int propertiesLength = half.propertiesLength() + length;
 
         return propertiesLength <= PropertiesCodec.MAX_LENGTH &&
-            half.keysLength() + propertiesLength + half.bodyLength() <= maxPayloadLength ? length : 0;
+            half.senderLength() + half.keysLength() + propertiesLength + half.bodyLength() <= maxPayloadLength ?
+            length : 0;
     }
 
     private long end(final Transaction open, final TransactionOutcome outcome)

@@ -23,6 +23,7 @@ import io.perigee.journal.inspect.JournalInspector;
 import io.perigee.journal.queue.ConsumeQueueBlockReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -48,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -335,6 +337,51 @@ class StoredSamplesTest
             assertEquals(50, feed.awaitPosition(Duration.ofSeconds(10)) / 1_000_000);
             assertEquals(6, FeedStatus.of(admin.lastValue(FeedStatus.TOPIC, "both").record()).epoch());
         }
+    }
+
+    @Test
+    void shouldServeMicrosecondsAndSenders()
+    {
+        final Sample sample = new Sample("format-3-stamps");
+        final List<String> lines = new String(sample.file("stamps.txt"), StandardCharsets.UTF_8).lines().toList();
+        final long endMs = TimeUnit.NANOSECONDS.toMillis(Long.parseLong(lines.getLast().split(" ")[1]));
+        final SampleCluster cluster = new SampleCluster(endMs + AFTER_RETRY_MS).startAlone(sample.storage(1));
+        awaitNoDelays(cluster);
+
+        assertEquals(lines, stamps(cluster, "stamps", lines.size()));
+        assertEquals(List.of("ann 1", "admin/admin 41", " 81", "ann alone"),
+            Stream.of(0, 40, 80, 120).map((i) -> lines.get(i).split(" ", 3)[2]).toList());
+        assertEquals(List.of("ann later", "ann now"),
+            stamps(cluster, "demo", 2).stream().map((line) -> line.split(" ", 3)[2]).sorted().toList());
+    }
+
+    @Test
+    void shouldGiveWholeMillisecondsAndNoSenderForAnOldMessage()
+    {
+        final Sample sample = new Sample("release-0.6-alone");
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
+        try (Admin admin = cluster.client().admin())
+        {
+            for (final String line : messages(sample.listing()))
+            {
+                final RecordView message = admin.messageAt(Sample.number(line, "position")).record();
+                assertEquals(
+                    List.of(Sample.number(line, "born") * 1_000_000, Sample.number(line, "stored") * 1_000_000, ""),
+                    List.of(message.bornTimestampNs(), message.storeTimestampNs(), message.sender()), line);
+            }
+        }
+    }
+
+    private static List<String> stamps(final SampleCluster cluster, final String topic, final int count)
+    {
+        final List<String> lines = new ArrayList<>();
+        final MessageHandler handler = (it) -> lines.add(it.bornTimestampNs() + " " + it.storeTimestampNs() + " " +
+            it.sender() + " " + it.buffer().getStringWithoutLengthAscii(it.bodyOffset(), it.bodyLength()));
+        try (Subscriber subscriber = cluster.client().addSubscriber(new Subscription().topic(topic)))
+        {
+            cluster.await(() -> subscriber.poll(handler, 100) >= 0 && lines.size() >= count);
+        }
+        return lines;
     }
 
     private static void assertEnforcesPolicy(final SampleCluster cluster)

@@ -17,6 +17,7 @@ import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.BatchBuilder;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.SenderField;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,7 +91,7 @@ final class BatchSend extends Send
     long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         maxMessageLength = publisher.maxMessageLengthBytes();
-        publisher.nextBornTimestampMs(bornTimestampMs);
+        publisher.nextBornTimestampUs(TimeUnit.MILLISECONDS.toMicros(bornTimestampMs));
         return publisher.offerBatch(target, toQueueId, batch);
     }
 
@@ -110,6 +112,8 @@ final class BatchSend extends Send
             return;
         }
 
+        final int senderLength = lengthBytes - storedLengths[0];
+        Arrays.setAll(storedLengths, (i) -> storedLengths[i] + senderLength);
         final long last = position + IntStream.of(storedLengths).sum() - 1;
         final long alignment = Long.highestOneBit(position ^ last);
         if (alignment <= maxMessageLength)
@@ -169,7 +173,7 @@ final class BatchSend extends Send
     private void measureEntries()
     {
         final DirectBuffer source = batch.buffer();
-        entries.begin(0, 0, 0);
+        entries.begin(SenderField.NONE, 0, 0, 0);
         for (int entry = 0; entry < batch.lengthBytes();)
         {
             final int payloadLength = BatchEntry.payloadLength(source, entry);

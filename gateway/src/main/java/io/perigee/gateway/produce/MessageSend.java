@@ -11,6 +11,7 @@ import io.perigee.gateway.request.Request;
 import io.perigee.protocol.Delay;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A plain, delayed or half message.
@@ -49,7 +50,7 @@ class MessageSend extends Send
     @Override
     long offer(final DefaultPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
-        publisher.nextBornTimestampMs(bornTimestampMs);
+        publisher.nextBornTimestampUs(TimeUnit.MILLISECONDS.toMicros(bornTimestampMs));
         return publisher.offer(message.topic(target).queueId(toQueueId));
     }
 

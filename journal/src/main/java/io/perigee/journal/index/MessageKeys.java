@@ -104,7 +104,7 @@ public final class MessageKeys
         }
 
         final int end = offset + RecordLayout.length(record, offset);
-        int entry = offset + BatchLayout.FIRST_ENTRY_OFFSET;
+        int entry = RecordLayout.bodyOffset(record, offset);
         while (entry < end)
         {
             final int length = BatchLayout.entryLength(record, entry);

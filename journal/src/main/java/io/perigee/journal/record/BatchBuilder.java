@@ -18,6 +18,7 @@ public final class BatchBuilder
 
     private final UnsafeBuffer entries = new UnsafeBuffer(new byte[MAX_LENGTH]);
     private final BatchPacker packer = new BatchPacker();
+    private int senderLength;
     private int topicId;
     private int queueId;
     private long queueOffset;
@@ -27,8 +28,9 @@ public final class BatchBuilder
     private int packedLength;
 
     /** Start a record whose first message has this place. */
-    public void begin(final int newTopicId, final int newQueueId, final long firstQueueOffset)
+    public void begin(final SenderField sender, final int newTopicId, final int newQueueId, final long firstQueueOffset)
     {
+        senderLength = sender.length();
         topicId = newTopicId;
         queueId = newQueueId;
         queueOffset = firstQueueOffset;
@@ -56,13 +58,13 @@ public final class BatchBuilder
         firstTagAndFlag = 0 == count ? tagAndFlag : firstTagAndFlag;
         final boolean isFull = keysLength + propertiesLength > 0 || tagAndFlag != firstTagAndFlag;
         final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
-        if (entryLength > MAX_LENGTH - length)
+        if (entryLength > MAX_LENGTH - senderLength - length)
         {
             return false;
         }
 
-        final int keys =
-            BatchLayout.putEntry(entries, length, FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, 0);
+        final int keys = BatchLayout.putEntry(
+            entries, length, FIRST_ENTRY_OFFSET + senderLength + length, count, isFull, payloadLength, 0);
         if (isFull)
         {
             BatchLayout.putQueue(entries, length, queueId, queueOffset + count);

@@ -49,11 +49,6 @@ public final class BatchExcerpt
     private int entriesLength;
     private int expandedLength;
 
-    public BatchExcerpt()
-    {
-        modelOffsets[0] = FIRST_ENTRY_OFFSET;
-    }
-
     /** Turn the copy of a header into that of an excerpt, which has this length in all and one type for all entries. */
     private static void putHeader(
         final MutableDirectBuffer buffer, final int offset, final int length, final long recordPosition)
@@ -88,7 +83,7 @@ public final class BatchExcerpt
         int entry = distance;
         int firstTopicId = 0;
         long firstQueue = 0;
-        modelCount = 0;
+        final long compared = BatchLayout.comparedBits(begin(source, record));
         while (entry <= end - SHORT_HEADER_LENGTH && entries < maxCount && expanded < credit)
         {
             final long head = Words.getLong(base, header + entry);
@@ -119,7 +114,7 @@ public final class BatchExcerpt
             final int eachLength = BatchLayout.expandedLength(
                 base, header, head, BatchLayout.payloadLength(head) + DeltaEntry.sharedLength(delta));
             final int run = !BatchLayout.isShort(head) ? 1 : countAlike(
-                base, header + entry, head, Math.min(room, end - next),
+                base, header + entry, head, compared, Math.min(room, end - next),
                 Math.min(maxCount - entries, 1 + (int)Math.min(credit - expanded - 1, Integer.MAX_VALUE) / eachLength));
             expanded += run * eachLength;
             entry += run * (next - entry);
@@ -146,18 +141,19 @@ public final class BatchExcerpt
         final int offset,
         final int length)
     {
-        modelCount = 0;
-        entriesLength = length - FIRST_ENTRY_OFFSET;
-        if (distance > FIRST_ENTRY_OFFSET && RecordType.PACKED_BATCH == RecordLayout.type(source, record))
+        begin(source, record);
+        entriesLength = length - modelOffsets[0];
+        if (distance > modelOffsets[0] && RecordType.PACKED_BATCH == RecordLayout.type(source, record))
         {
             measure(source, record, distance, Scope.TOPIC, Long.MAX_VALUE, length, Long.MAX_VALUE);
         }
-        if (length != length() || distance + entriesLength > source.capacity() - record)
+        if (length != length() || distance < modelOffsets[0] || entriesLength < 0 ||
+            distance + entriesLength > source.capacity() - record)
         {
             return false;
         }
 
-        target.putBytes(offset, source, record, FIRST_ENTRY_OFFSET);
+        target.putBytes(offset, source, record, modelOffsets[0]);
         putHeader(target, offset, length, position);
         target.putBytes(offset + modelOffsets[modelCount], source, record + distance, entriesLength);
         if (modelCount > 0)
@@ -192,14 +188,24 @@ public final class BatchExcerpt
         return expandedLength;
     }
 
-    /** Count a short entry, and the next ones that differ only in their bodies and fit the room after it. */
+    /** Start an excerpt without models. Returns the flags of the record. */
+    private int begin(final DirectBuffer source, final int record)
+    {
+        final int flags = RecordLayout.flags(source, record);
+        modelCount = 0;
+        modelOffsets[0] = FIRST_ENTRY_OFFSET + SenderField.length(flags);
+        return flags;
+    }
+
+    /** Count a short entry, and the next ones that differ only in their times and bodies and fit the room after it. */
     private static int countAlike(
-        final byte[] base, final long entry, final long head, final int room, final long maxCount)
+        final byte[] base, final long entry, final long head, final long compared, final int room, final long maxCount)
     {
         final int step = BatchLayout.entryLength(head);
         final long headStep = BatchLayout.nextAlike(head, step) - head;
         int run = 1;
-        while (run < maxCount && run * step <= room && head + run * headStep == Words.getLong(base, entry + run * step))
+        while (run < maxCount && run * step <= room &&
+            0 == ((head + run * headStep ^ Words.getLong(base, entry + run * step)) & compared))
         {
             run++;
         }
@@ -239,7 +245,7 @@ public final class BatchExcerpt
         final DirectBuffer source, final int record, final MutableDirectBuffer target, final int offset)
     {
         target.putShort(offset + RecordLayout.PROPERTIES_LENGTH_OFFSET,
-            (short)(modelOffsets[modelCount] - FIRST_ENTRY_OFFSET), LITTLE_ENDIAN);
+            (short)(modelOffsets[modelCount] - modelOffsets[0]), LITTLE_ENDIAN);
         for (int i = 0; i < modelCount; i++)
         {
             target.putBytes(

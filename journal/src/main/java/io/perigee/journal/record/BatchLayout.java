@@ -15,7 +15,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *    0  distance          u16  from the start of the record, plus 1; plus 2 with a queue; plus 4 in a delta entry
  *    2  index             u16  of the entry, from 0; added to the producer sequence if there is a producer id
  *    4  payloadLength     u16  of keys, properties and body, as far as the entry stores them
- *    6  bornOffsetMs      i16  added to the born time of the header
+ *    6  bornOffset        i16  added to the born time of the header, in its {@linkplain RecordTimes unit}
  *    8  body, then zeros
  * </pre>
  * Such a short entry has the topic, queue, tag hash and user flag of the header, and the header's queue offset plus its
@@ -37,7 +37,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 public final class BatchLayout
 {
-    /** Offset of the first entry in the record. */
+    /** Offset of the first entry in a record without a sender. */
     public static final int FIRST_ENTRY_OFFSET = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
     /** Longest batch record. Damage takes a whole record, and a reader of one old message verifies all of it. */
     public static final int MAX_LENGTH = 16 * 1024;
@@ -64,6 +64,7 @@ public final class BatchLayout
     private static final int TYPE_SHIFT = Byte.SIZE * (RecordLayout.TYPE_OFFSET - RecordLayout.MAGIC_OFFSET);
     private static final int FLAGS_SHIFT = Byte.SIZE * (RecordLayout.FLAGS_OFFSET - RecordLayout.MAGIC_OFFSET);
     private static final long U48_MASK = (1L << HIGH_SHIFT) - 1;
+    private static final long BORN_MASK = ~U48_MASK;
     private static final long HIGH_HALF = ~RecordLayout.U32_MASK;
 
     private BatchLayout()
@@ -90,13 +91,13 @@ public final class BatchLayout
         final int index,
         final boolean isFull,
         final int payloadLength,
-        final int bornOffsetMs)
+        final int bornOffset)
     {
         final byte[] base = buffer.byteArray();
         final int length = entryLength(isFull, payloadLength);
         final long address = Words.address(buffer, entry, length);
         Words.putLong(base, address + length - Long.BYTES, 0L);
-        Words.putLong(base, address, head(distance, isFull ? QUEUE_FLAG : 0, index, payloadLength, bornOffsetMs));
+        Words.putLong(base, address, head(distance, isFull ? QUEUE_FLAG : 0, index, payloadLength, bornOffset));
 
         return entry + (isFull ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH);
     }
@@ -180,9 +181,9 @@ public final class BatchLayout
     }
 
     /** Born time less that of the header. */
-    public static int bornOffsetMs(final DirectBuffer buffer, final int entry)
+    public static int bornOffset(final DirectBuffer buffer, final int entry)
     {
-        return bornOffsetMs(getLong(buffer, entry));
+        return bornOffset(getLong(buffer, entry));
     }
 
     public static int keysLength(final DirectBuffer buffer, final int entry)
@@ -273,18 +274,19 @@ public final class BatchLayout
         final int distance = entry - record;
         final long header = Words.address(source, record, distance + SHORT_HEADER_LENGTH);
         final long head = Words.getLong(from, header + distance);
-        if (distance < FIRST_ENTRY_OFFSET || entryLength(head) > source.capacity() - entry)
+        final int flags = distance < FIRST_ENTRY_OFFSET ? 0 : flags(from, header);
+        final int senderLength = SenderField.length(flags);
+        if (distance < FIRST_ENTRY_OFFSET + senderLength || entryLength(head) > source.capacity() - entry)
         {
             return false;
         }
         final long delta = DeltaEntry.readIfDelta(from, header + distance, head);
         final int payloadLength = payloadLength(head) + DeltaEntry.sharedLength(delta);
         final long producerId = Words.getLong(from, header + RecordLayout.PRODUCER_ID_OFFSET);
-        final long bornMs = Words.getLong(from, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
-        final long bornDelayMs =
-            (Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs;
-        final int extensionLength = extensionLength(producerId, bornDelayMs);
-        if (length != RecordLayout.recordLength(extensionLength + payloadLength) ||
+        final long bornField = RecordTimes.longField(
+            flags, Words.getLong(from, header + RecordLayout.BORN_TIMESTAMP_OFFSET), bornOffset(head));
+        final int extensionLength = extensionLength(from, header, flags, head);
+        if (length != RecordLayout.recordLength(extensionLength + senderLength + payloadLength) ||
             isDelta(head) && !DeltaEntry.isReadable(from, header + distance, distance, head, delta))
         {
             return false;
@@ -295,9 +297,10 @@ public final class BatchLayout
         Words.putLong(to, copy + length - Long.BYTES, 0L);
         Words.putLong(to, copy, length | Words.getLong(from, header) & HIGH_HALF);
         Words.putLong(to, copy + RecordLayout.DELIVERED_POSITION_OFFSET, position);
-        Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, pair(magicAndFlags(payloadLength, extensionLength > 0),
-            Words.getInt(from, header + RecordLayout.PREV_CRC_OFFSET)));
-        expandFields(from, header, header + distance, head, delta, (int)bornDelayMs, to, copy);
+        Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, pair(magicAndFlags(
+            flags, payloadLength, extensionLength > 0), Words.getInt(from, header + RecordLayout.PREV_CRC_OFFSET)));
+        expandFields(from, header, header + distance, head, delta,
+            (int)RecordTimes.shortField(flags, storeTimestampMs(from, header), bornField), to, copy);
         if (extensionLength > 0)
         {
             Words.putLong(to, copy + RecordLayout.PRODUCER_ID_OFFSET, producerId);
@@ -306,10 +309,11 @@ public final class BatchLayout
                 (0 == producerId ? 0 : index(head)));
             Words.putLong(to, copy + RecordLayout.PRODUCER_EPOCH_OFFSET,
                 Words.getLong(from, header + RecordLayout.PRODUCER_EPOCH_OFFSET));
-            Words.putLong(to, copy + RecordLayout.BORN_TIMESTAMP_OFFSET, bornMs);
+            Words.putLong(to, copy + RecordLayout.BORN_TIMESTAMP_OFFSET, bornField);
         }
 
-        final int payload = RecordLayout.HEADER_LENGTH + extensionLength;
+        final int payload = RecordLayout.HEADER_LENGTH + extensionLength + senderLength;
+        copySender(from, header, senderLength, to, copy + payload);
         if (isDelta(head))
         {
             return DeltaEntry.copyPayload(from, header + distance, head, delta, to, copy + payload);
@@ -326,15 +330,16 @@ public final class BatchLayout
      *
      * @param end of the record.
      */
-    public static int countAlike(final DirectBuffer buffer, final int entry, final int end)
+    public static int countAlike(final DirectBuffer buffer, final int record, final int entry, final int end)
     {
+        final long compared = comparedBits(RecordLayout.flags(buffer, record));
         final byte[] base = buffer.byteArray();
         final long address = Words.address(buffer, entry, Math.max(end - entry, SHORT_HEADER_LENGTH));
         final long head = Words.getLong(base, address);
         final int stride = entryLength(head);
         int count = 1;
         while (!hasQueue(head) && (count + 1) * stride <= end - entry &&
-            areAlike(head, Words.getLong(base, address + (long)count * stride)) &&
+            areAlike(head, Words.getLong(base, address + (long)count * stride), compared) &&
             (!isDelta(head) || DeltaEntry.areAlike(base, address, head, count * stride)))
         {
             count++;
@@ -346,7 +351,7 @@ public final class BatchLayout
     static boolean hasValidHeader(final DirectBuffer buffer, final int record)
     {
         return RecordLayout.length(buffer, record) <= MAX_LENGTH &&
-            RecordLayout.EXTENSION_FLAG == RecordLayout.flags(buffer, record) &&
+            RecordLayout.EXTENSION_FLAG == (RecordLayout.flags(buffer, record) & ~RecordLayout.STAMP_FLAGS) &&
             0 == RecordLayout.keysLength(buffer, record) + RecordLayout.propertiesLength(buffer, record);
     }
 
@@ -366,7 +371,8 @@ public final class BatchLayout
         final byte[] base = buffer.byteArray();
         final long header = Words.address(buffer, record, length);
         final int forms = RecordType.PACKED_BATCH == RecordLayout.type(buffer, record) ? FORM_MASK : QUEUE_FLAG;
-        int distance = FIRST_ENTRY_OFFSET;
+        final int first = FIRST_ENTRY_OFFSET + SenderField.length(flags(base, header));
+        int distance = first;
         for (int index = 0; distance < length; index++)
         {
             final long entry = header + distance;
@@ -382,7 +388,7 @@ public final class BatchLayout
             distance += entryLength;
         }
 
-        return true;
+        return first < length;
     }
 
     private static void expandFields(
@@ -391,13 +397,13 @@ public final class BatchLayout
         final long entry,
         final long head,
         final long delta,
-        final int bornDelayMs,
+        final int bornField,
         final byte[] to,
         final long copy)
     {
         long termAndTopic = Words.getLong(from, header + RecordLayout.TERM_OFFSET);
         long timeAndQueue = Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET);
-        long bornAndLengths = bornDelayMs & RecordLayout.U32_MASK;
+        long bornAndLengths = bornField & RecordLayout.U32_MASK;
         long queueOffset = Words.getLong(from, header + RecordLayout.QUEUE_OFFSET_OFFSET) + index(head);
         long tagAndFlag = Words.getLong(from, header + RecordLayout.TAG_HASH_OFFSET);
         if (hasQueue(head))
@@ -423,17 +429,39 @@ public final class BatchLayout
     }
 
     /** The magic, type and flags of an expanded record. */
-    static int magicAndFlags(final int payloadLength, final boolean isExtended)
+    static int magicAndFlags(final int batchFlags, final int payloadLength, final boolean isExtended)
     {
-        final int flags =
+        final int flags = batchFlags & RecordLayout.STAMP_FLAGS |
             -payloadLength & RecordLayout.UNUSED_LENGTH_MASK | (isExtended ? RecordLayout.EXTENSION_FLAG : 0);
         return RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT | flags << FLAGS_SHIFT;
     }
 
-    /** A batch record without a producer id has no sequence or epoch either. */
-    static int extensionLength(final long producerId, final long bornDelayMs)
+    /** Of an expanded entry. A batch record without a producer id has no sequence or epoch either. */
+    static int extensionLength(final byte[] base, final long header, final int flags, final long head)
     {
-        return 0 != producerId || (int)bornDelayMs != bornDelayMs ? RecordLayout.EXTENSION_LENGTH : 0;
+        final boolean isPlain = 0 == Words.getLong(base, header + RecordLayout.PRODUCER_ID_OFFSET) &&
+            RecordTimes.fitsHeader(flags, storeTimestampMs(base, header),
+            Words.getLong(base, header + RecordLayout.BORN_TIMESTAMP_OFFSET), bornOffset(head));
+        return isPlain ? 0 : RecordLayout.EXTENSION_LENGTH;
+    }
+
+    /** Write the sender of a batch record before the payload of an expanded entry. */
+    static void copySender(final byte[] from, final long header, final int length, final byte[] to, final long payload)
+    {
+        for (int i = 0; i < length; i += Long.BYTES)
+        {
+            Words.putLong(to, payload - length + i, Words.getLong(from, header + FIRST_ENTRY_OFFSET + i));
+        }
+    }
+
+    static int flags(final byte[] base, final long header)
+    {
+        return Words.getInt(base, header + RecordLayout.MAGIC_OFFSET) >>> FLAGS_SHIFT;
+    }
+
+    static long storeTimestampMs(final byte[] base, final long header)
+    {
+        return Words.getLong(base, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK;
     }
 
     private static long tagAndFlag(final DirectBuffer buffer, final int record, final int entry)
@@ -455,10 +483,10 @@ public final class BatchLayout
     }
 
     /** The head of an entry is its first eight bytes. Its form is a sum of flags. */
-    static long head(final int distance, final int form, final int index, final int length, final int bornOffsetMs)
+    static long head(final int distance, final int form, final int index, final int length, final int bornOffset)
     {
         return distance | ENTRY_FLAG | form | (long)index << INDEX_SHIFT | (long)length << LENGTH_SHIFT |
-            (long)bornOffsetMs << HIGH_SHIFT;
+            (long)bornOffset << HIGH_SHIFT;
     }
 
     static boolean isShort(final long head)
@@ -491,7 +519,7 @@ public final class BatchLayout
         return (byte)(HEADER_LENGTHS >>> ((int)head & FORM_MASK) * (Byte.SIZE / QUEUE_FLAG));
     }
 
-    static int bornOffsetMs(final long head)
+    static int bornOffset(final long head)
     {
         return (int)(head >> HIGH_SHIFT);
     }
@@ -506,10 +534,16 @@ public final class BatchLayout
         return BitUtil.align(headerLength(head) + payloadLength(head), RecordLayout.ALIGNMENT);
     }
 
-    /** Whether two entries have the same form, stored length and born time. */
-    static boolean areAlike(final long head, final long otherHead)
+    /** The bits of a head that can change the expanded length. Only a born time in milliseconds belongs to them. */
+    static long comparedBits(final int flags)
     {
-        return 0 == ((head ^ otherHead) & (HIGH_HALF | FORM_MASK));
+        return RecordTimes.isFine(flags) ? ~BORN_MASK : -1L;
+    }
+
+    /** Whether two entries have the same form, stored length, and other {@link #comparedBits}. */
+    static boolean areAlike(final long head, final long otherHead, final long compared)
+    {
+        return 0 == ((head ^ otherHead) & (HIGH_HALF | FORM_MASK) & compared);
     }
 
     /** The head of the next entry, if it differs in nothing but its place and payload. */
@@ -543,10 +577,9 @@ public final class BatchLayout
     /** @param header address of the record, as of {@link Words#address}. */
     static int expandedLength(final byte[] base, final long header, final long head, final int payloadLength)
     {
-        final long bornMs = Words.getLong(base, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
-        return RecordLayout.recordLength(payloadLength + extensionLength(
-            Words.getLong(base, header + RecordLayout.PRODUCER_ID_OFFSET),
-            (Words.getLong(base, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs));
+        final int flags = flags(base, header);
+        return RecordLayout.recordLength(
+            extensionLength(base, header, flags, head) + SenderField.length(flags) + payloadLength);
     }
 
     static int index(final long head)

@@ -6,7 +6,6 @@ import org.agrona.MutableDirectBuffer;
 import java.util.Arrays;
 
 import static io.perigee.journal.record.BatchLayout.DELTA_FLAG;
-import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
 import static io.perigee.journal.record.BatchLayout.FULL_HEADER_LENGTH;
 import static io.perigee.journal.record.BatchLayout.QUEUE_FLAG;
 import static io.perigee.journal.record.BatchLayout.QUEUE_OFFSET;
@@ -51,7 +50,8 @@ public final class BatchPacker
         start = Words.address(source, offset, length);
         Arrays.fill(modelDistances, (char)0);
         boolean isOneQueue = true;
-        int distance = FIRST_ENTRY_OFFSET;
+        final int first = BatchLayout.distance(Words.getLong(base, start));
+        int distance = first;
         int index = 0;
         for (long entry = start; entry < start + length; index++)
         {
@@ -67,12 +67,12 @@ public final class BatchPacker
             }
             deltas[index] = delta;
             heads[index] = BatchLayout.head(distance, form, index,
-                BatchLayout.payloadLength(head) - DeltaEntry.sharedLength(delta), BatchLayout.bornOffsetMs(head));
+                BatchLayout.payloadLength(head) - DeltaEntry.sharedLength(delta), BatchLayout.bornOffset(head));
             distance += BatchLayout.entryLength(heads[index]);
             entry += BatchLayout.entryLength(head);
         }
         count = index;
-        packedLength = distance - FIRST_ENTRY_OFFSET;
+        packedLength = distance - first;
 
         return packedLength;
     }

@@ -19,8 +19,12 @@ import static io.perigee.journal.record.BatchLayout.SHORT_HEADER_LENGTH;
  */
 public final class EntryReader
 {
-    /** Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. */
-    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
+    /**
+     * Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. It has a spare
+     * end, because the sender of a damaged record can overlap a model, and is then copied in addition to that.
+     */
+    private final UnsafeBuffer copy = new UnsafeBuffer(
+        ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH + SenderField.MAX_LENGTH), 0, BatchLayout.MAX_LENGTH);
     private final long copyAddress = copy.addressOffset();
     private final EntryBuffer shown = new EntryBuffer(this, copy);
     private final RecordView view = new RecordView();
@@ -33,7 +37,9 @@ public final class EntryReader
     private long recordPosition;
     private long term;
     private long producerId;
-    private long bornDelayMs;
+    private int flags;
+    private int senderLength;
+    private long comparedBits;
 
     private int offset;
     private int endOffset;
@@ -76,8 +82,9 @@ public final class EntryReader
         recordPosition = position;
         term = word(RecordLayout.TERM_OFFSET) & RecordLayout.U32_MASK;
         producerId = word(RecordLayout.PRODUCER_ID_OFFSET);
-        bornDelayMs = (word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK) -
-            word(RecordLayout.BORN_TIMESTAMP_OFFSET);
+        flags = BatchLayout.flags(base, address);
+        senderLength = SenderField.length(flags);
+        comparedBits = BatchLayout.comparedBits(flags);
         headerLength = headerLength(head);
         isInPlace = false;
         copiedHead = 0;
@@ -88,7 +95,7 @@ public final class EntryReader
     /** Offset of the first entry from the start of the record. In an excerpt, models may precede it. */
     public int firstOffset()
     {
-        return FIRST_ENTRY_OFFSET + RecordLayout.propertiesLength(buffer, record);
+        return FIRST_ENTRY_OFFSET + senderLength + RecordLayout.propertiesLength(buffer, record);
     }
 
     /**
@@ -98,7 +105,7 @@ public final class EntryReader
      */
     public boolean moveTo(final int entry)
     {
-        return entry >= FIRST_ENTRY_OFFSET && moveTo(entry, false);
+        return entry >= FIRST_ENTRY_OFFSET + senderLength && moveTo(entry, false);
     }
 
     /**
@@ -194,9 +201,9 @@ public final class EntryReader
             RecordLayout.TAG_HASH_OFFSET : offset - DeltaEntry.modelGap(delta) + BatchLayout.TAG_OFFSET);
     }
 
-    long bornTimestampMs()
+    int bornOffset()
     {
-        return word(RecordLayout.BORN_TIMESTAMP_OFFSET) + BatchLayout.bornOffsetMs(head);
+        return BatchLayout.bornOffset(head);
     }
 
     long producerSequence()
@@ -272,16 +279,20 @@ public final class EntryReader
     /** The result is that of {@link BatchLayout#expand}, which would decode and check the entry again. */
     private void writeRecord()
     {
-        if (0 == copiedHead || !BatchLayout.areAlike(copiedHead, head))
+        if (0 == copiedHead || !BatchLayout.areAlike(copiedHead, head, comparedBits))
         {
             writeAlikeFields();
             copiedHead = BatchLayout.isShort(head) ? head : 0;
         }
         put(RecordLayout.DELIVERED_POSITION_OFFSET, position());
         put(RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset());
-        if (headerLength > RecordLayout.HEADER_LENGTH)
+        final long bornField = RecordTimes.longField(flags, word(RecordLayout.BORN_TIMESTAMP_OFFSET), bornOffset());
+        final long shortField = RecordTimes.shortField(flags, BatchLayout.storeTimestampMs(base, address), bornField);
+        put(RecordLayout.BORN_DELAY_OFFSET, (int)shortField, topicAndLengths);
+        if (isExtended())
         {
             put(RecordLayout.PRODUCER_SEQUENCE_OFFSET, producerSequence());
+            put(RecordLayout.BORN_TIMESTAMP_OFFSET, bornField);
         }
 
         final long payload = copyAddress + headerLength;
@@ -298,22 +309,25 @@ public final class EntryReader
     /** Write the padding and the fields that alike entries have in common. */
     private void writeAlikeFields()
     {
-        final boolean isExtended = headerLength > RecordLayout.HEADER_LENGTH;
         put(expandedLength() - Long.BYTES, 0L);
         put(RecordLayout.LENGTH_OFFSET, expandedLength(), word(RecordLayout.LENGTH_OFFSET));
-        put(RecordLayout.MAGIC_OFFSET, BatchLayout.magicAndFlags(contentLength - headerLength, isExtended),
+        put(RecordLayout.MAGIC_OFFSET, BatchLayout.magicAndFlags(flags, contentLength - headerLength, isExtended()),
             word(RecordLayout.MAGIC_OFFSET));
         put(RecordLayout.TERM_OFFSET, Words.pair((int)term, topicId()));
         put(RecordLayout.STORE_TIMESTAMP_OFFSET, offsetAndQueue & ~RecordLayout.STORE_TIMESTAMP_MASK |
             word(RecordLayout.STORE_TIMESTAMP_OFFSET) & RecordLayout.STORE_TIMESTAMP_MASK);
         put(RecordLayout.TAG_HASH_OFFSET, tagAndFlag());
-        put(RecordLayout.BORN_DELAY_OFFSET, (int)(bornDelayMs - BatchLayout.bornOffsetMs(head)), topicAndLengths);
-        if (isExtended)
+        if (isExtended())
         {
             put(RecordLayout.PRODUCER_ID_OFFSET, producerId);
             put(RecordLayout.PRODUCER_EPOCH_OFFSET, word(RecordLayout.PRODUCER_EPOCH_OFFSET));
-            put(RecordLayout.BORN_TIMESTAMP_OFFSET, bornTimestampMs());
         }
+        BatchLayout.copySender(base, address, senderLength, null, copyAddress + headerLength);
+    }
+
+    private boolean isExtended()
+    {
+        return headerLength - senderLength > RecordLayout.HEADER_LENGTH;
     }
 
     /** Write a word with its first four bytes replaced. */
@@ -327,13 +341,12 @@ public final class EntryReader
         Words.putLong(null, copyAddress + offsetInCopy, word);
     }
 
-    /** Show the next message of the queue in place, if its entry differs in nothing but its place, tag and payload. */
+    /** Show the next message of the queue in place, if its entry differs only in its place, time, tag and payload. */
     private boolean slide()
     {
         final int entry = endOffset;
         final int step = entry - offset;
-        final long newHead = BatchLayout.nextAlike(head, step);
-        if (step > recordLength - entry || newHead != word(entry) ||
+        if (step > recordLength - entry || 0 != ((BatchLayout.nextAlike(head, step) ^ word(entry)) & comparedBits) ||
             !BatchLayout.isShort(head) && !isAlikeFull(entry))
         {
             return false;
@@ -342,7 +355,7 @@ public final class EntryReader
         start += step;
         offset = entry;
         endOffset = entry + step;
-        head = newHead;
+        head = word(entry);
         offsetAndQueue++;
         shown.slideTo(start);
         return true;
@@ -437,7 +450,7 @@ public final class EntryReader
     {
         offset = entry;
         endOffset = end;
-        if (BatchLayout.bornOffsetMs(newHead) != BatchLayout.bornOffsetMs(head))
+        if (!RecordTimes.isFine(flags) && BatchLayout.bornOffset(newHead) != bornOffset())
         {
             headerLength = headerLength(newHead);
         }
@@ -451,8 +464,7 @@ public final class EntryReader
 
     private int headerLength(final long entryHead)
     {
-        return RecordLayout.HEADER_LENGTH +
-            BatchLayout.extensionLength(producerId, bornDelayMs - BatchLayout.bornOffsetMs(entryHead));
+        return RecordLayout.HEADER_LENGTH + BatchLayout.extensionLength(base, address, flags, entryHead) + senderLength;
     }
 
     private long word(final int offsetInRecord)

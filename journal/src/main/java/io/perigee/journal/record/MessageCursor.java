@@ -45,7 +45,7 @@ public final class MessageCursor
     public boolean next()
     {
         final int next = isAtMessage ? distance + storedLength() :
-            RecordType.isBatch(type) ? BatchLayout.FIRST_ENTRY_OFFSET : 0;
+            RecordType.isBatch(type) ? RecordLayout.headerLength(buffer, record) : 0;
         if (!RecordType.isOfQueues(type) || next >= RecordLayout.length(buffer, record))
         {
             return false;

@@ -9,7 +9,8 @@ import org.agrona.UnsafeApi;
  * were written; from one store the processor hands them on, for two it has to wait, so neighbours of four bytes are
  * written together. Little-endian hosts only.
  * <p>
- * Each record needs all fields, and the {@link #extension} only if {@link #needsExtension} returns true. One owner.
+ * Each record needs all fields, and the {@link #extension} only if {@link #needsExtension} returns true. A message also
+ * needs its {@link #stamp}. One owner.
  */
 public final class RecordHeaderEncoder
 {
@@ -62,7 +63,7 @@ public final class RecordHeaderEncoder
      * @param producerSequence 0 without a producer id.
      * @param producerEpoch    0 without a producer id.
      * @param reconsumeCount   how often the message was given back.
-     * @param bornDelayMs      store time less born time.
+     * @param bornField        see {@link RecordTimes}.
      * @return true if one of them has no place in the header.
      */
     public static boolean needsExtension(
@@ -70,9 +71,9 @@ public final class RecordHeaderEncoder
         final long producerSequence,
         final int producerEpoch,
         final int reconsumeCount,
-        final long bornDelayMs)
+        final long bornField)
     {
-        return 0 != (producerId | producerSequence | producerEpoch | reconsumeCount) || (int)bornDelayMs != bornDelayMs;
+        return 0 != (producerId | producerSequence | producerEpoch | reconsumeCount) || (int)bornField != bornField;
     }
 
     /**
@@ -137,15 +138,15 @@ public final class RecordHeaderEncoder
     /**
      * Born time, and the lengths of the parts before the body, which takes the rest of the claimed length.
      *
-     * @param bornDelayMs      store time less born time; of no use with an extension.
+     * @param bornField        see {@link RecordTimes}; of no use with an extension.
      * @param keysLength       in bytes.
      * @param propertiesLength in bytes.
      * @return this.
      */
     public RecordHeaderEncoder bornDelayAndLengths(
-        final long bornDelayMs, final int keysLength, final int propertiesLength)
+        final long bornField, final int keysLength, final int propertiesLength)
     {
-        return putPair(RecordLayout.BORN_DELAY_OFFSET, (int)bornDelayMs, keysLength | propertiesLength << Short.SIZE);
+        return putPair(RecordLayout.BORN_DELAY_OFFSET, (int)bornField, keysLength | propertiesLength << Short.SIZE);
     }
 
     /** Mark the record as part of a batch that continues with the next one, after the type. */
@@ -161,7 +162,7 @@ public final class RecordHeaderEncoder
      * @param producerSequence of the message.
      * @param producerEpoch    of the producer.
      * @param reconsumeCount   how often the message was given back.
-     * @param bornTimestampMs  since 1970.
+     * @param bornField        see {@link RecordTimes}.
      * @return this.
      */
     public RecordHeaderEncoder extension(
@@ -169,13 +170,24 @@ public final class RecordHeaderEncoder
         final long producerSequence,
         final int producerEpoch,
         final int reconsumeCount,
-        final long bornTimestampMs)
+        final long bornField)
     {
         putFlag(RecordLayout.EXTENSION_FLAG);
         putLong(RecordLayout.PRODUCER_ID_OFFSET, producerId);
         putLong(RecordLayout.PRODUCER_SEQUENCE_OFFSET, producerSequence);
         putPair(RecordLayout.PRODUCER_EPOCH_OFFSET, producerEpoch, reconsumeCount);
-        return putLong(RecordLayout.BORN_TIMESTAMP_OFFSET, bornTimestampMs);
+        return putLong(RecordLayout.BORN_TIMESTAMP_OFFSET, bornField);
+    }
+
+    /** Mark the times as microseconds, and write the sender, whose length is part of the claim. It is the last call. */
+    public void stamp(final SenderField sender)
+    {
+        if (0 != sender.flags())
+        {
+            final int flags = (int)(getLong(RecordLayout.MAGIC_OFFSET) >>> FLAGS_SHIFT) & RecordLayout.EXTENSION_FLAG;
+            sender.write(base, address + RecordLayout.headerLength(flags));
+        }
+        putFlag(RecordLayout.FINE_FLAG | sender.flags());
     }
 
     /**

@@ -14,8 +14,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *    8  durableMark       i64  {@link DurableMark} of this node; at a consumer the position of the record
  *   16  magic             u16  names this layout
  *   18  type              u8   {@link RecordType}
- *   19  flags             u8   bits 0 to 2: unused bytes after the body; bit 4: there is an extension; bit 5: the batch
- *                              continues with the next record; others 0
+ *   19  flags             u8   bits 0 to 2: unused bytes after the body; bit 3: the times have microseconds; bit 4:
+ *                              there is an extension; bit 5: the batch continues with the next record; bits 6 and 7:
+ *                              the length of the sender
  *   20  prevCrc           i32  crc of the record before: the chain
  *   24  term              u32
  *   28  topicId           i32
@@ -24,7 +25,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   46  queueId           u16
  *   48  tagHash           i32
  *   52  userFlag          i32
- *   56  bornDelayMs       i32  store time less born time
+ *   56  bornField         i32  see {@link RecordTimes}
  *   60  keysLength        u16
  *   62  propertiesLength  u16
  *   64  keys, properties, body; then zeros up to the length
@@ -35,8 +36,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   72  producerSequence  i64
  *   80  producerEpoch     i32
  *   84  reconsumeCount    i32
- *   88  bornTimestampMs   i64  replaces bornDelayMs
+ *   88  bornField         i64  replaces that at 56
  * </pre>
+ * A {@link SenderField} may follow the header and its extension, before the keys.
+ * <p>
  * Everything but {@code durableMark} is the same on every replica, byte for byte.
  */
 public final class RecordLayout
@@ -49,6 +52,8 @@ public final class RecordLayout
     public static final int ALIGNMENT = 8;
     /** First two bytes that the CRC covers: "R2" read as text. */
     public static final int MAGIC = 0x3252;
+    /** Flag of a record whose times have microseconds. */
+    public static final int FINE_FLAG = 1 << 3;
     /** Flag of a record with an extension. */
     public static final int EXTENSION_FLAG = 1 << 4;
     /** Flag of all records of a batch but the last. */
@@ -86,7 +91,9 @@ public final class RecordLayout
     public static final int BORN_TIMESTAMP_OFFSET = 88;
 
     static final int UNUSED_LENGTH_MASK = ALIGNMENT - 1;
-    static final int KNOWN_FLAGS = UNUSED_LENGTH_MASK | EXTENSION_FLAG | BATCH_FLAG;
+    static final int SENDER_FLAGS = 3 << 6;
+    /** The flags that the messages of a batch record inherit. */
+    static final int STAMP_FLAGS = FINE_FLAG | SENDER_FLAGS;
     static final long U32_MASK = 0xFFFF_FFFFL;
     static final long STORE_TIMESTAMP_MASK = (1L << 48) - 1;
 
@@ -120,7 +127,7 @@ public final class RecordLayout
     }
 
     /**
-     * Length of the longest record with so much keys, properties and body: one with an extension.
+     * Length of a record with an extension, without a sender, and with so much keys, properties and body.
      *
      * @param payloadLength of keys, properties and body together, in bytes.
      * @return the total length, aligned.
@@ -210,10 +217,15 @@ public final class RecordLayout
             0 == buffer.getInt(offset + KEYS_LENGTH_OFFSET);
     }
 
-    /** Length of the header with its extension; the keys follow it. */
+    /** Length of the header with its extension and sender; the keys follow it. */
     public static int headerLength(final DirectBuffer buffer, final int offset)
     {
-        return isExtended(buffer, offset) ? HEADER_LENGTH + EXTENSION_LENGTH : HEADER_LENGTH;
+        return headerLength(flags(buffer, offset));
+    }
+
+    static int headerLength(final int flags)
+    {
+        return HEADER_LENGTH + (0 == (flags & EXTENSION_FLAG) ? 0 : EXTENSION_LENGTH) + SenderField.length(flags);
     }
 
     /** Length without the unused bytes: up to the end of what the CRC covers. Padding has a header only. */

@@ -76,7 +76,6 @@ public final class RecordVerifier
             return RecordDefect.MAGIC;
         }
         if (0 == RecordLayout.type(buffer, offset) ||
-            0 != (RecordLayout.flags(buffer, offset) & ~RecordLayout.KNOWN_FLAGS) ||
             RecordType.isBatch(RecordLayout.type(buffer, offset)) && !BatchLayout.hasValidHeader(buffer, offset))
         {
             return RecordDefect.HEADER;

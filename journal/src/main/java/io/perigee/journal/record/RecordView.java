@@ -1,5 +1,6 @@
 package io.perigee.journal.record;
 
+import org.agrona.AsciiSequenceView;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -7,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Reads one record where it lies, without copying it. A view is valid only as long as the bytes under it are: a
@@ -21,6 +24,7 @@ public final class RecordView
     /** Most bytes by which the origin of a retry exceeds the limits for attributes. */
     public static final int MAX_ORIGIN_LENGTH = 512;
 
+    private final AsciiSequenceView sender = new AsciiSequenceView();
     private DirectBuffer buffer;
     private int offset;
     private int keysOffset;
@@ -145,16 +149,43 @@ public final class RecordView
         return RecordLayout.storeTimestampMs(buffer, offset);
     }
 
+    /**
+     * When the broker stored the message, in nanoseconds since 1970. The time has whole microseconds, and whole
+     * milliseconds in a message from before version 0.7.
+     */
+    public long storeTimestampNs()
+    {
+        return MICROSECONDS.toNanos(RecordTimes.storeUs(buffer, offset));
+    }
+
     /** When the producer sent the message, in milliseconds since 1970. */
     public long bornTimestampMs()
     {
-        if (null != entry)
-        {
-            return entry.bornTimestampMs();
-        }
-        return RecordLayout.isExtended(buffer, offset) ?
-            buffer.getLong(offset + RecordLayout.BORN_TIMESTAMP_OFFSET, LITTLE_ENDIAN) :
-            storeTimestampMs() - buffer.getInt(offset + RecordLayout.BORN_DELAY_OFFSET, LITTLE_ENDIAN);
+        return hasMicroseconds() ? Math.floorDiv(born(), RecordTimes.US_PER_MS) : born();
+    }
+
+    /** When the producer offered the message, by its own clock. The unit is that of {@link #storeTimestampNs()}. */
+    public long bornTimestampNs()
+    {
+        return (hasMicroseconds() ? MICROSECONDS : MILLISECONDS).toNanos(born());
+    }
+
+    /**
+     * Who has sent the message, as the broker has authenticated it: the name of a user, or {@code admin/NAME} or
+     * {@code gateway/NAME} for the other certificates. Nothing is allocated, and the text is valid as long as this
+     * view, so compare it with {@link String#contentEquals(CharSequence)}, and keep its {@code toString()}.
+     *
+     * @return an empty text if the sender had no certificate, as in shared memory.
+     */
+    public CharSequence sender()
+    {
+        return SenderField.name(buffer, offset, sender);
+    }
+
+    /** The bytes that the sender takes in the header. */
+    public int senderLength()
+    {
+        return SenderField.length(RecordLayout.flags(buffer, offset));
     }
 
     /**
@@ -340,6 +371,16 @@ public final class RecordView
     boolean showsEntries()
     {
         return null != entry;
+    }
+
+    private boolean hasMicroseconds()
+    {
+        return RecordTimes.isFine(RecordLayout.flags(buffer, offset));
+    }
+
+    private long born()
+    {
+        return RecordTimes.born(buffer, offset) + (null == entry ? 0 : entry.bornOffset());
     }
 
     private void decode(final int start, final int length, final Map<String, String> properties)

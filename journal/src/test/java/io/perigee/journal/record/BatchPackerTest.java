@@ -141,7 +141,7 @@ class BatchPackerTest
 
     private void assertAlike(final UnsafeBuffer record, final int first)
     {
-        for (int i = 1; i < BatchLayout.countAlike(record, first, record.capacity()); i++)
+        for (int i = 1; i < BatchLayout.countAlike(record, 0, first, record.capacity()); i++)
         {
             final int entry = first + i * cursor.storedLength();
             assertEquals(cursor.queueOffset() + i, BatchLayout.queueOffset(record, 0, entry));

@@ -40,6 +40,7 @@ class EntryReaderTest
         (view) -> RecordLayout.flags(view.buffer(), view.offset()),
         RecordView::offset, RecordView::length, RecordView::type, RecordView::topicId,
         RecordView::queueId, RecordView::queueOffset, RecordView::position, RecordView::term,
+        RecordView::storeTimestampNs, RecordView::bornTimestampNs, (view) -> view.sender().toString(),
         RecordView::storeTimestampMs, RecordView::bornTimestampMs, RecordView::producerId, RecordView::producerSequence,
         RecordView::producerEpoch, RecordView::tagHash, RecordView::userFlag, RecordView::reconsumeCount,
         RecordView::keysOffset, RecordView::keysLength, RecordView::propertiesOffset, RecordView::propertiesLength,

@@ -5,6 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.platform.host.WallClock;
 import io.perigee.process.TemporaryDirectory;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -125,7 +126,7 @@ public class PipelineBenchmark
     {
         final SendEncoder send = new SendEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
             .sessionId(transport.link().sessionId()).sequence(1);
-        send.head().bornTimestampMs(System.currentTimeMillis()).producerId(0).producerSequence(0).producerEpoch(0)
+        send.head().bornTimestampUs(WallClock.INSTANCE.microTime()).producerId(0).producerSequence(0).producerEpoch(0)
             .isRepeated(0).payloadLengthBytes(bodyLength);
         send.message().topicId(1).queueId(0).tagHash(0).userFlag(0).keysLengthBytes(0).propertiesLengthBytes(0);
         send.putPayload(new byte[bodyLength], 0, bodyLength);

@@ -63,6 +63,12 @@ public record Principal(String cluster, Kind kind, String name)
         return "perigee://" + cluster + '/' + kind + '/' + name;
     }
 
+    /** As the sender of a message: the name of a user, and otherwise {@code KIND/NAME}, which no user can have. */
+    public String asSender()
+    {
+        return Kind.USER == kind ? name : kind + "/" + name;
+    }
+
     /** Kind and name, such as {@code user risk}. */
     @Override
     public String toString()

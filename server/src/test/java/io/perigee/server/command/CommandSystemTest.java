@@ -119,7 +119,7 @@ class CommandSystemTest
 
         assertEquals(List.of("published 2 messages, 0 failed"), published.lines());
         assertTrue(0 != published.exitCode() && published.err().contains("line 3 is not a JSON"), published.err());
-        final String place = "\"(topic|\\w+TimestampMs)\":[^,]*";
+        final String place = "\"(topic|\\w+Timestamp[MN]s)\":[^,]*";
         assertEquals(json.replaceAll(place, ""),
             run(ExitCode.OK, "sub", "copy", "--tag", "T", "--count", "2", "-o", "json").out().replaceAll(place, ""));
     }

@@ -1105,13 +1105,13 @@ class RelayTest extends ClientFixture
                 record.properties(properties);
                 properties.remove("RELAYED_FROM");
                 return List.<Object>of(message.topic(), record.queueId(), message.keys(), record.tagHash(),
-                    record.userFlag(), record.bornTimestampMs(), properties, body(record));
+                    record.userFlag(), record.bornTimestampNs(), properties, body(record));
             }).toList();
     }
 
     private static List<Object> allFields(final RecordView record)
     {
-        return List.of(record.position(), record.storeTimestampMs(), record.bornTimestampMs(), record.queueId(),
+        return List.of(record.position(), record.storeTimestampNs(), record.bornTimestampNs(), record.queueId(),
             record.queueOffset(), record.keysLength(), record.propertiesLength(), record.bodyLength(),
             record.buffer().getStringWithoutLengthAscii(
             record.keysOffset(), record.bodyOffset() + record.bodyLength() - record.keysOffset()));

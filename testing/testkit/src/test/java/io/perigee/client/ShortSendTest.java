@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ShortSendTest extends ClientFixture
 {
     private static final int COUNT = 300;
-    private static final long BORN_MS = 1_700_000_000_000L;
+    private static final long BORN_US = 1_700_000_000_000_000L;
 
     private final UnsafeBuffer text = bytes("0123456789".repeat(300));
 
@@ -39,13 +39,13 @@ class ShortSendTest extends ClientFixture
                 .keys(text, 0, random.nextInt(280))
                 .properties(text, 1, random.nextInt(280))
                 .body(text, 2, random.nextInt(0 == random.nextInt(10) ? 2000 : 50));
-            final long bornMs = BORN_MS + random.nextInt(-20_000, 20_000);
-            publisher.nextBornTimestampMs(bornMs);
+            final long bornUs = BORN_US + random.nextInt(-20_000, 20_000);
+            publisher.nextBornTimestampUs(bornUs);
             if (publisher.offer(message) > 0)
             {
                 sent.add(List.of((long)message.queueId(), (long)message.userFlag(), (long)(int)message.tagHash(),
                     (long)message.keysLength(), (long)message.propertiesLength(), (long)message.bodyLength(),
-                    bornMs, (long)sent.size()));
+                    bornUs, (long)sent.size()));
             }
             else
             {
@@ -101,6 +101,6 @@ class ShortSendTest extends ClientFixture
     {
         return List.of((long)record.queueId(), (long)record.userFlag(), record.tagHash(),
             (long)record.keysLength(), (long)record.propertiesLength(), (long)record.bodyLength(),
-            record.bornTimestampMs(), record.producerSequence());
+            record.bornTimestampNs() / 1000, record.producerSequence());
     }
 }

@@ -201,11 +201,11 @@ public final class LogOrderReader
     private int countEntries(final DirectBuffer block, final int record)
     {
         final int end = record + RecordLayout.length(block, record);
-        int entry = record + BatchLayout.FIRST_ENTRY_OFFSET + RecordLayout.propertiesLength(block, record);
+        int entry = RecordLayout.bodyOffset(block, record);
         int count = 0;
         while (entry < end)
         {
-            final int run = BatchLayout.countAlike(block, entry, end);
+            final int run = BatchLayout.countAlike(block, record, entry, end);
             final int topicId = BatchLayout.topicId(block, record, entry);
             count += countRun(topicId, BatchLayout.queueId(block, record, entry), run);
             entry += run * BatchLayout.entryLength(block, entry);
@@ -318,7 +318,7 @@ public final class LogOrderReader
     private void passBookmark(final LogStream stream)
     {
         final boolean isBatch = RecordType.isBatch(RecordLayout.type(reader.buffer(), reader.offset()));
-        int distance = isBatch ? BatchLayout.FIRST_ENTRY_OFFSET : reader.length();
+        int distance = isBatch ? RecordLayout.headerLength(reader.buffer(), reader.offset()) : reader.length();
         while (distance < reader.length() && reader.position() + distance <= stream.markPosition)
         {
             distance += BatchLayout.entryLength(reader.buffer(), reader.offset() + distance);

@@ -18,8 +18,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 
-import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
-
 /**
  * Writes the next block of a {@link LogStream}. Each record takes these steps:
  * <ol>
@@ -285,7 +283,8 @@ public final class BlockWriter
 
         int excerptsLength = 0;
         boolean wasWanted = false;
-        int entry = length + FIRST_ENTRY_OFFSET;
+        final int headerLength = RecordLayout.headerLength(block, length);
+        int entry = length + headerLength;
         while (entry < length + recordLength)
         {
             if (!stream.filter.hasTopic(BatchLayout.topicId(block, length, entry)))
@@ -294,7 +293,7 @@ public final class BlockWriter
             }
             final boolean isWanted = isWanted(block, length, entry);
             final int entryLength = BatchLayout.entryLength(block, entry);
-            excerptsLength += isWanted ? entryLength + (wasWanted ? 0 : FIRST_ENTRY_OFFSET) : 0;
+            excerptsLength += isWanted ? entryLength + (wasWanted ? 0 : headerLength) : 0;
             wasWanted = isWanted;
             entry += entryLength;
         }
@@ -308,10 +307,10 @@ public final class BlockWriter
         {
             final int end = length + recordLength;
             final int topicId = RecordLayout.topicId(block, length);
-            int entry = length + FIRST_ENTRY_OFFSET;
+            int entry = RecordLayout.bodyOffset(block, length);
             while (entry < end && topicId == BatchLayout.topicId(block, length, entry))
             {
-                entry += BatchLayout.countAlike(block, entry, end) * BatchLayout.entryLength(block, entry);
+                entry += BatchLayout.countAlike(block, length, entry, end) * BatchLayout.entryLength(block, entry);
             }
             knownPositions[slot] = position;
             knownTopics[slot] = entry < end ? MIXED : topicId;
@@ -330,7 +329,7 @@ public final class BlockWriter
         }
 
         batch.putBytes(0, block, length, recordLength);
-        int entry = Math.max(stream.distance, FIRST_ENTRY_OFFSET);
+        int entry = Math.max(stream.distance, RecordLayout.headerLength(batch, 0));
         while (entry < recordLength)
         {
             final int count = countWanted(entry, recordLength);

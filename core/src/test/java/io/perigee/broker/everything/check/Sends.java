@@ -2,6 +2,7 @@ package io.perigee.broker.everything.check;
 
 import io.perigee.client.internal.shared.BodyCompression;
 import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -75,11 +76,24 @@ public final class Sends
         return identify(record.userFlag(), body);
     }
 
-    /** A message that a handler gets must have the body that was sent. */
+    /** Identify a record of the log, and note its times and sender. */
+    public Sent onStamped(final RecordView record, final String topic)
+    {
+        final Sent sent = identify(record);
+        final boolean isOriginal = sent.topic.equals(topic) && null == record.property(OriginProperty.NAME);
+        checker.require(null == sent.user || !isOriginal || sent.user.contentEquals(record.sender()),
+            Verdict.INVENTED, () -> "the sender '" + record.sender() + "' of " + sent);
+        sent.stamps.add(stampOf(record));
+        return sent;
+    }
+
+    /** A message that a handler gets must have the body that was sent, and the times and sender that are stored. */
     public Sent identifyInput(final RecordView record)
     {
         final Sent sent = identify(record);
         checker.require(sent.length == record.bodyLength(), Verdict.INVENTED, () -> "a compressed input: " + sent);
+        checker.require(sent.stamps.contains(stampOf(record)),
+            Verdict.INVENTED, () -> stampOf(record) + " in place of " + sent.stamps + ": " + sent);
         return sent;
     }
 
@@ -222,6 +236,11 @@ public final class Sends
     private static boolean isOrdered(final Sent sent)
     {
         return sent.isAcknowledged && (null != sent.place || sent.isKeyed) && !sent.isDeferred();
+    }
+
+    private static List<Object> stampOf(final RecordView record)
+    {
+        return List.of(record.bornTimestampNs(), record.storeTimestampNs(), record.sender().toString());
     }
 
     private static byte[] bodyOf(final RecordView record)

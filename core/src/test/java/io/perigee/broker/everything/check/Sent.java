@@ -5,7 +5,9 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** A message, with the intent of its sender and its records. Its id decides body, tag and user flag. */
@@ -38,7 +40,12 @@ public final class Sent
     /** The queue offset that the condition of its step demands. */
     public long expectedOffset = Sends.NO_OFFSET;
 
+    /** The name that the broker must stamp; null if the workload does not know it. */
+    public String user;
+
     final String sender;
+    /** The times and the sender of each of its records. */
+    final Set<List<Object>> stamps = new HashSet<>();
     final long sentMs;
     public final List<Stored> records = new ArrayList<>();
     ErrorCode refusal;

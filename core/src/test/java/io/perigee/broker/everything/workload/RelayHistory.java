@@ -39,7 +39,7 @@ final class RelayHistory
     private final List<Place> places = new ArrayList<>();
     private int originalCount;
 
-    private record Fields(Sent sent, String topic, int queueId, long tagHash, long bornMs, String keys, String shard)
+    private record Fields(Sent sent, String topic, int queueId, long tagHash, long bornNs, String keys, String shard)
     {
     }
 
@@ -136,7 +136,7 @@ final class RelayHistory
     private Fields fields(final String sourceTopic, final RecordView message)
     {
         return new Fields(checker.sends.identify(message), sourceTopic, message.queueId(), message.tagHash(),
-            message.bornTimestampMs(),
+            message.bornTimestampNs(),
             message.buffer().getStringWithoutLengthAscii(message.keysOffset(), message.keysLength()),
             message.property(Messages.SHARD));
     }

@@ -79,6 +79,7 @@ final class Restricted extends Publishing
     Sent create()
     {
         final Sent sent = super.create();
+        sent.user = TestIdentities.ANN.principal().name();
         if (world.simulation.nowNs() > forbiddenNs)
         {
             forbidden.add(sent);

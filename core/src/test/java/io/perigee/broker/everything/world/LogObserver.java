@@ -4,13 +4,13 @@ import io.perigee.broker.Broker;
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Checker;
+import io.perigee.broker.everything.check.Sent;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -42,6 +42,8 @@ public final class LogObserver
     private LogReader reader;
     private long startPosition;
     private long highestPosition;
+    private long storeMs;
+    private long storeNs;
     private long safePosition = Long.MAX_VALUE;
 
     private record Observed(int crc, long endPosition)
@@ -124,6 +126,7 @@ public final class LogObserver
         {
             log.onTakenBack(shared, safePosition);
             intactRecalls.tailSet(shared).clear();
+            storeMs = 0;
         }
         safePosition = Long.MAX_VALUE;
     }
@@ -138,6 +141,7 @@ public final class LogObserver
     private void onRecord(final long position)
     {
         final RecordView record = view.wrap(reader.buffer(), reader.offset());
+        checkStoreTime(record);
         switch (record.type())
         {
             case RecordType.TERM -> log.onTerm(position, boot);
@@ -153,10 +157,23 @@ public final class LogObserver
         }
     }
 
+    /** The milliseconds follow the steps of the clock, but the messages of one millisecond keep their order. */
+    private void checkStoreTime(final RecordView record)
+    {
+        if (RecordType.isOfQueues(record.type()))
+        {
+            checker.require(record.storeTimestampMs() != storeMs || record.storeTimestampNs() >= storeNs,
+                Verdict.REORDERED, () -> "a store time goes back from " + storeNs + " at " + record);
+        }
+        storeNs = record.storeTimestampMs() == storeMs ?
+            Math.max(storeNs, record.storeTimestampNs()) : record.storeTimestampNs();
+        storeMs = record.storeTimestampMs();
+    }
+
     private void onBatch(final long position)
     {
         entries.wrap(reader.buffer(), reader.offset(), reader.length(), position);
-        for (int at = BatchLayout.FIRST_ENTRY_OFFSET; entries.moveTo(at); at = entries.endOffset())
+        for (int at = entries.firstOffset(); entries.moveTo(at); at = entries.endOffset())
         {
             onMessage(entries.expand(), entries.queueOffset(), position);
         }
@@ -186,7 +203,8 @@ public final class LogObserver
         }
         else if (Stored.WAITING == offset || !log.isTapped(record, position))
         {
-            log.onRecord(checker.sends.identify(record), record.topicId(), record.queueId(), offset, position);
+            final Sent sent = checker.sends.onStamped(record, log.topicName(record.topicId()));
+            log.onRecord(sent, record.topicId(), record.queueId(), offset, position);
         }
     }
 }

@@ -22,7 +22,7 @@ public final class JsonInput implements MessageInput
 {
     private static final Set<String> FIELDS = Set.of("key", "tag", "properties", "body", "bodyBase64", "broker",
         "queue", "topic", "offset", "bornTimestampMs", "storeTimestampMs", "position", "id", "keyBase64", "tagHash",
-        "userFlag", "propertiesBase64");
+        "userFlag", "propertiesBase64", "bornTimestampNs", "storeTimestampNs", "sender");
     private static final int MAX_WARNINGS = 10;
 
     private final Set<String> given = new HashSet<>();

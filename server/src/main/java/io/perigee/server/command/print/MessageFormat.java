@@ -6,7 +6,6 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -14,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -70,9 +71,12 @@ public final class MessageFormat
         {
             return (message) -> utf8(headers(message.record(), modifier));
         }
-        if ("%d{iso}".equals(text))
+        if (text.matches("%[cd]\\{(iso|ns)}"))
         {
-            return (message) -> utf8(Instant.ofEpochMilli(message.record().storeTimestampMs()));
+            final ToLongFunction<RecordView> timeNs =
+                "c".equals(name) ? RecordView::bornTimestampNs : RecordView::storeTimestampNs;
+            final LongFunction<String> form = "ns".equals(modifier) ? Long::toString : MessageText::time;
+            return (message) -> utf8(form.apply(timeNs.applyAsLong(message.record())));
         }
 
         final Function<Message, byte[]> value = value(name);
@@ -99,6 +103,8 @@ public final class MessageFormat
             case "p" -> (message) -> utf8(message.record().queueId());
             case "o" -> (message) -> utf8(message.record().queueOffset());
             case "d" -> (message) -> utf8(message.record().storeTimestampMs());
+            case "c" -> (message) -> utf8(message.record().bornTimestampMs());
+            case "u" -> (message) -> utf8(message.record().sender());
             default -> throw invalid("%" + name);
         };
     }

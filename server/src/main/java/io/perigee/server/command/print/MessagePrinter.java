@@ -4,7 +4,6 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.server.terminal.JsonText;
 
 import java.io.PrintStream;
-import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -59,7 +58,8 @@ public final class MessagePrinter
             final String tag = MessageText.properties(message).get(MessageText.TAGS_PROPERTY);
             final Map<String, String> headers = MessageText.headers(message);
             out.println(MessageText.printable((areBrokersNamed ? broker + " " : "") + topic + "/" + message.queueId() +
-                " offset " + message.queueOffset() + "  " + Instant.ofEpochMilli(message.storeTimestampMs()) +
+                " offset " + message.queueOffset() + "  " + MessageText.time(message.storeTimestampNs()) +
+                (message.sender().isEmpty() ? "" : "  sender=" + message.sender()) +
                 (key.isEmpty() ? "" : "  key=" + key) + (null == tag ? "" : "  tag=" + tag) + "  " +
                 (headers.isEmpty() ? "" : headers + "  ") + MessageText.body(message)));
         }

@@ -15,6 +15,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -31,6 +34,7 @@ public final class MessageText
     /** Property of the tag, as in RocketMQ. */
     public static final String TAGS_PROPERTY = "TAGS";
 
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
     private static final HexFormat HEX = HexFormat.of();
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int DELETE = 0x7F;
@@ -202,12 +206,21 @@ public final class MessageText
     public static JsonText addOrigin(
         final JsonText json, final String topic, final String broker, final RecordView message)
     {
-        return json.field("topic", topic)
+        json.field("topic", topic)
             .field("broker", broker)
             .field("queue", message.queueId())
             .field("offset", queueOffset(message))
             .field("bornTimestampMs", message.bornTimestampMs())
-            .field("storeTimestampMs", message.storeTimestampMs());
+            .field("storeTimestampMs", message.storeTimestampMs())
+            .field("bornTimestampNs", message.bornTimestampNs())
+            .field("storeTimestampNs", message.storeTimestampNs());
+        return message.sender().isEmpty() ? json : json.field("sender", message.sender().toString());
+    }
+
+    /** A time in nanoseconds since 1970, in ISO 8601 with microseconds. */
+    static String time(final long timeNs)
+    {
+        return TIME.format(Instant.EPOCH.plusNanos(timeNs));
     }
 
     /** Appends key, tag and properties. */

@@ -7,7 +7,6 @@ import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -26,14 +25,16 @@ public final class QueryResultTable
     public static String text(final String brokerColumn, final List<StoredMessage> messages)
     {
         final boolean hasHeaders = messages.stream().anyMatch((message) -> null != headers(message.record()));
-        final Table table = new Table(
-            brokerColumn, "QUEUE", "OFFSET", "POSITION", "STORED", "ID", "KEYS", hasHeaders ? "HEADERS" : "=", "BODY");
+        final boolean hasSenders = messages.stream().anyMatch((message) -> !message.record().sender().isEmpty());
+        final Table table = new Table(brokerColumn, "QUEUE", "OFFSET", "POSITION", "STORED",
+            hasSenders ? "SENDER" : "=", "ID", "KEYS", hasHeaders ? "HEADERS" : "=", "BODY");
         for (final StoredMessage message : messages)
         {
             final RecordView record = message.record();
             final long offset = MessageText.queueOffset(record);
             table.row(message.broker().name(), record.queueId(), offset < 0 ? null : offset, record.position(),
-                Instant.ofEpochMilli(record.storeTimestampMs()), MessageText.printable(id(message)),
+                MessageText.time(record.storeTimestampNs()),
+                record.sender().isEmpty() ? null : record.sender().toString(), MessageText.printable(id(message)),
                 0 == record.keysLength() ? null : MessageText.printable(message.keys()), headers(record), body(record));
         }
         return table.text(false);

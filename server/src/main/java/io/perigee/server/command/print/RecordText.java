@@ -10,7 +10,6 @@ import io.perigee.server.access.PolicyFile;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.DirectBuffer;
 
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class RecordText
         if (record.isValid())
         {
             fields().forEach((name, value) -> line(text, name, value));
-            line(text, "stored", Instant.ofEpochMilli(view.storeTimestampMs()));
+            line(text, "stored", MessageText.time(view.storeTimestampNs()));
             if (view.keysLength() > 0)
             {
                 line(text, "keys", MessageText.printable(MessageText.keys(view)));
@@ -162,6 +161,12 @@ public final class RecordText
         fields.put("queueOffset", view.queueOffset());
         fields.put("storeTimestampMs", view.storeTimestampMs());
         fields.put("bornTimestampMs", view.bornTimestampMs());
+        fields.put("storeTimestampNs", view.storeTimestampNs());
+        fields.put("bornTimestampNs", view.bornTimestampNs());
+        if (!view.sender().isEmpty())
+        {
+            fields.put("sender", MessageText.printable(view.sender().toString()));
+        }
         fields.put("producerId", view.producerId());
         fields.put("producerSequence", view.producerSequence());
         fields.put("producerEpoch", view.producerEpoch());

@@ -19,6 +19,12 @@ export const bytes = scaled([[1, ' B'], [2 ** 10, ' KiB'], [2 ** 20, ' MiB'], [2
 export const nanos = scaled([[1, ' ns'], [1e3, ' µs'], [1e6, ' ms'], [1e9, ' s']]);
 export const millis = scaled([[1, ' ms'], [1e3, ' s'], [60e3, ' min'], [3600e3, ' h'], [86400e3, ' d']]);
 export const instant = orNone((ms) => new Date(ms).toISOString());
+/** A double has about a quarter of a microsecond left at today's times, which is enough for whole ones. */
+export const fineInstant = orNone((ns) => {
+  const us = Math.round(ns / 1000);
+  const ms = Math.floor(us / 1000);
+  return instant(ms).replace('Z', String(us - ms * 1000).padStart(3, '0') + 'Z');
+});
 export const clock = orNone((ms) => instant(ms).slice(11, 19));
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 

@@ -137,7 +137,8 @@ function content(message) {
   buttons[0].click();
 
   const facts = [['Id', message.id], ['Keys', message.key], ['Tag', message.tag], ['Broker', broker],
-    ['Log position', format.count(message.position)], ['Sent', format.instant(message.bornTimestampMs)],
+    ['Log position', format.count(message.position)], ['Sent', format.fineInstant(message.bornTimestampNs)],
+    ['Stored', format.fineInstant(message.storeTimestampNs)], ['Sender', message.sender ?? ''],
     ['Length', format.plural(message.length, 'byte')], ...Object.entries(message.properties ?? {})];
   return h('div.content',
     h('div', h('div.bar', h('div.choice', buttons),

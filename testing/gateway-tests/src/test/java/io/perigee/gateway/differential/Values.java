@@ -25,6 +25,9 @@ import java.util.zip.CRC32;
  */
 public final class Values
 {
+    /** RocketMQ's messages have no such fields. */
+    private static final Set<String> OWN_FIELDS = Set.of("io.perigee.common.message.MessageExt.bornTimestampNs",
+        "io.perigee.common.message.MessageExt.storeTimestampNs", "io.perigee.common.message.MessageExt.sender");
     /** The property in which a scenario names how it has sent a message. */
     public static final String KIND = "kind";
 
@@ -211,7 +214,8 @@ public final class Values
             for (final Field field : level.getDeclaredFields())
             {
                 final Reader getter = getter(type, field.getName());
-                final boolean isInternal = null == getter && type.getName().startsWith("io.perigee.client");
+                final boolean isInternal = null == getter && type.getName().startsWith("io.perigee.client") ||
+                    OWN_FIELDS.contains(level.getName() + "." + field.getName());
                 if (!Modifier.isStatic(field.getModifiers()) && !isInternal && Random.class != field.getType())
                 {
                     field.setAccessible(true);

@@ -31,6 +31,7 @@ public final class MessageExtReader
     private InetSocketAddress lastBrokerAddress;
     private String lastUniqId = "";
     private InetSocketAddress lastBornHost;
+    private String lastSender = "";
     private boolean isCompressionFaultLogged;
 
     /**
@@ -61,9 +62,9 @@ public final class MessageExtReader
         message.setQueueId(view.queueId());
         message.setStoreSize(view.length());
         message.setQueueOffset(view.queueOffset());
-        message.setBornTimestamp(view.bornTimestampMs());
+        lastSender = lastSender.contentEquals(view.sender()) ? lastSender : view.sender().toString();
+        MessageAccessor.stamp(message, view, lastSender);
         message.setBornHost(bornHost(message));
-        message.setStoreTimestamp(view.storeTimestampMs());
         message.setStoreHost(lastBrokerAddress);
         message.setCommitLogOffset(view.position());
         message.setReconsumeTimes(view.reconsumeCount());

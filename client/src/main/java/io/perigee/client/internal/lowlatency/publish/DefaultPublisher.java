@@ -18,6 +18,7 @@ import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.Sender;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
@@ -428,15 +429,15 @@ public final class DefaultPublisher implements Publisher, MessageClaim.Owner, Se
     @Override
     public long lastBornTimestampMs()
     {
-        return sends.lastBornTimestampMs();
+        return Math.floorDiv(sends.lastBornTimestampUs(), RecordTimes.US_PER_MS);
     }
 
     /**
      * Give the next offer before a poll the born time of the producer that it is relayed for.
      */
-    public void nextBornTimestampMs(final long timestampMs)
+    public void nextBornTimestampUs(final long timestampUs)
     {
-        sends.nextBornTimestampMs(timestampMs);
+        sends.nextBornTimestampUs(timestampUs);
     }
 
     /**

@@ -22,7 +22,7 @@ import io.perigee.protocol.StepLayout;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.random.RandomGenerator;
@@ -63,7 +63,6 @@ final class SendProxy
     private static final int IS_REPEATED = HEAD + SendHeadEncoder.isRepeatedEncodingOffset();
     private static final int PAYLOAD_LENGTH = HEAD + SendHeadEncoder.payloadLengthBytesEncodingOffset();
     private static final int PARTS_PER_CALL = 64;
-    private static final int SENDS_PER_CLOCK_READING = 16;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendBatchEncoder batchEncoder = new SendBatchEncoder();
@@ -75,7 +74,7 @@ final class SendProxy
     private final UnsafeBuffer fullHeader = new UnsafeBuffer(new byte[SEND_OVERHEAD]);
     private final ClientContext context;
     private final BrokerSession session;
-    private final EpochClock clock;
+    private final EpochMicroClock clock;
     private final SendCopies copies;
     private long producerId;
     private int producerEpoch;
@@ -87,8 +86,9 @@ final class SendProxy
     private int maxMessageLength;
     private int claimedLength;
     private boolean isClaimed;
-    private long bornTimestampMs;
-    private int sendsLeftWithTimestamp;
+    /** Of the last send, or of the next one if that is given. */
+    private long bornTimestampUs;
+    private boolean isBornGiven;
 
     /**
      * @param copies of an idempotent publisher, else null.
@@ -97,7 +97,7 @@ final class SendProxy
     {
         this.context = context;
         this.session = session;
-        this.clock = context.epochClock();
+        this.clock = context.epochMicroClock();
         this.copies = copies;
         this.maxMessageLength = context.get(MAX_MESSAGE_LENGTH);
         this.producerId = null == copies ? 0 : newProducerId(context.random());
@@ -168,13 +168,13 @@ final class SendProxy
         {
             session.tracer().beforeSend();
         }
-        if (SEND == header && isWhole &&
-            shortSends.fits(session.nextSequence(), topicId, message, peekBornTimestampMs()))
+        final long bornUs = nextBornUs();
+        if (SEND == header && isWhole && shortSends.fits(session.nextSequence(), topicId, message, bornUs))
         {
-            return sendShort(topicId, message, length);
+            return sendShort(topicId, message, length, bornUs);
         }
 
-        final long sequence = begin(header, length, false);
+        final long sequence = begin(header, length, false, bornUs);
         if (sequence > 0)
         {
             final MutableDirectBuffer source = isWhole ? session.buffer() : payload(length);
@@ -204,23 +204,24 @@ final class SendProxy
             commit(header, source, sourceOffset, length, 1);
             if (SEND == header)
             {
-                shortSends.onModel(sequence, bornTimestampMs, message.userFlag());
+                shortSends.onModel(sequence, bornUs, message.userFlag());
             }
         }
 
         return sequence;
     }
 
-    private long sendShort(final int topicId, final OutgoingMessage message, final int length)
+    private long sendShort(final int topicId, final OutgoingMessage message, final int length, final long bornUs)
     {
         final long sequence = session.claim(ShortSends.OVERHEAD + length);
         if (sequence > 0)
         {
+            onBorn(bornUs);
             final MutableDirectBuffer buffer = session.buffer();
             final int payloadOffset = session.offset() + ShortSends.OVERHEAD;
             try
             {
-                shortSends.putHeader(buffer, session.offset(), topicId, message, takeBornTimestampMs(), length);
+                shortSends.putHeader(buffer, session.offset(), topicId, message, bornUs, length);
                 message.copyPayload(buffer, payloadOffset);
             }
             catch (final RuntimeException ex)
@@ -244,7 +245,7 @@ final class SendProxy
 
     long recall(final int topicId, final long dueTime, final long position, final boolean isOnlyInTopic)
     {
-        final long sequence = begin(RECALL, 0, false);
+        final long sequence = begin(RECALL, 0, false, nextBornUs());
         if (sequence > 0)
         {
             recallEncoder.wrap(session.buffer(), session.offset() + BLOCK)
@@ -259,7 +260,7 @@ final class SendProxy
     long claim(final int topicId, final OutgoingMessage header, final int length)
     {
         session.tracer().beforeSend();
-        final long sequence = begin(SEND, length, true);
+        final long sequence = begin(SEND, length, true, nextBornUs());
         if (sequence > 0)
         {
             putMessage(session.buffer(), session.offset(), topicId, header);
@@ -340,7 +341,7 @@ final class SendProxy
     long sendBatch(final int topicId, final int queueId, final MessageBatch batch)
     {
         session.tracer().beforeSend();
-        final long sequence = begin(BATCH, batch.lengthBytes(), false);
+        final long sequence = begin(BATCH, batch.lengthBytes(), false, nextBornUs());
         if (sequence > 0)
         {
             batchEncoder.wrap(session.buffer(), session.offset() + BLOCK)
@@ -359,7 +360,7 @@ final class SendProxy
     long sendStep(final Step step, final int groupId, final int epoch)
     {
         session.tracer().beforeSend();
-        final long sequence = begin(STEP, step.lengthBytes(), false);
+        final long sequence = begin(STEP, step.lengthBytes(), false, nextBornUs());
         if (sequence > 0)
         {
             stepEncoder.wrap(session.buffer(), session.offset() + BLOCK)
@@ -376,10 +377,10 @@ final class SendProxy
         return sequence;
     }
 
-    /** Time has passed since the last send. */
+    /** A given born time applies only until the next poll. */
     void onPoll()
     {
-        sendsLeftWithTimestamp = 0;
+        isBornGiven = false;
     }
 
     /** Write further parts, as far as there is room. Returns their number. */
@@ -419,14 +420,14 @@ final class SendProxy
     }
 
     /** Claim the first frame of a send, and write its head. */
-    private long begin(final long header, final int length, final boolean isLong)
+    private long begin(final long header, final int length, final boolean isLong, final long bornUs)
     {
         final int sliceLength = sliceLength(header, length);
         final long sequence = session.claim(overhead(header) + sliceLength, isLong);
         if (sequence > 0)
         {
             Invariant.check(!hasParts(), "a send begins after the last part of the one before it");
-            takeBornTimestampMs();
+            onBorn(bornUs);
             putHead(session.buffer(), session.offset(), header, sequence, length, sliceLength);
         }
 
@@ -473,7 +474,7 @@ final class SendProxy
         Words.putLong(base, frame, header);
         Words.putLong(base, frame + BLOCK + SendEncoder.sessionIdEncodingOffset(), session.sessionId());
         Words.putLong(base, frame + BLOCK + SendEncoder.sequenceEncodingOffset(), sequence);
-        Words.putLong(base, head + SendHeadEncoder.bornTimestampMsEncodingOffset(), bornTimestampMs);
+        Words.putLong(base, head + SendHeadEncoder.bornTimestampUsEncodingOffset(), bornTimestampUs);
         Words.putLong(base, head + SendHeadEncoder.producerIdEncodingOffset(), producerId);
         Words.putLong(base, head + SendHeadEncoder.producerSequenceEncodingOffset(), producerSequence);
         // This also clears isRepeated, which follows the epoch.
@@ -513,33 +514,26 @@ final class SendProxy
     }
 
     /** Of the last message that was written. */
-    long lastBornTimestampMs()
+    long lastBornTimestampUs()
     {
-        return bornTimestampMs;
+        return bornTimestampUs;
     }
 
-    void nextBornTimestampMs(final long timestampMs)
+    void nextBornTimestampUs(final long timestampUs)
     {
-        bornTimestampMs = timestampMs;
-        sendsLeftWithTimestamp = 1;
+        bornTimestampUs = timestampUs;
+        isBornGiven = true;
     }
 
-    private long takeBornTimestampMs()
+    private long nextBornUs()
     {
-        peekBornTimestampMs();
-        sendsLeftWithTimestamp--;
-        return bornTimestampMs;
+        return isBornGiven ? bornTimestampUs : clock.microTime();
     }
 
-    /** One reading of the clock is enough for messages that follow each other without a poll. */
-    private long peekBornTimestampMs()
+    private void onBorn(final long bornUs)
     {
-        if (0 == sendsLeftWithTimestamp)
-        {
-            sendsLeftWithTimestamp = SENDS_PER_CLOCK_READING;
-            bornTimestampMs = clock.time();
-        }
-        return bornTimestampMs;
+        bornTimestampUs = bornUs;
+        isBornGiven = false;
     }
 
     /** The buffer that holds a payload until all its parts are written. It grows with the messages. */

@@ -21,7 +21,7 @@ final class ShortSends
 
     /** The only sequence that a short send can have; 0 for none. */
     private long nextSequence;
-    private long modelBornMs;
+    private long modelBornUs;
     private int modelUserFlag;
 
     /** The next send needs the full header, because its session is new or its producer sequence has a gap. */
@@ -31,10 +31,10 @@ final class ShortSends
     }
 
     /** A Send frame with a whole message was written. */
-    void onModel(final long sequence, final long bornMs, final int userFlag)
+    void onModel(final long sequence, final long bornUs, final int userFlag)
     {
         nextSequence = sequence + 1;
-        modelBornMs = bornMs;
+        modelBornUs = bornUs;
         modelUserFlag = userFlag;
     }
 
@@ -45,11 +45,11 @@ final class ShortSends
     }
 
     /** Whether a message that fits one frame can be a short send with this sequence. */
-    boolean fits(final long sequence, final int topicId, final OutgoingMessage message, final long bornMs)
+    boolean fits(final long sequence, final int topicId, final OutgoingMessage message, final long bornUs)
     {
-        final long bornOffsetMs = bornMs - modelBornMs;
+        final long bornOffsetUs = bornUs - modelBornUs;
 
-        return sequence == nextSequence && modelUserFlag == message.userFlag() && bornOffsetMs == (short)bornOffsetMs &&
+        return sequence == nextSequence && modelUserFlag == message.userFlag() && bornOffsetUs == (short)bornOffsetUs &&
             0 == (topicId | message.queueId()) >>> Short.SIZE &&
             0 == (message.keysLength() | message.propertiesLength()) >>> Byte.SIZE;
     }
@@ -60,20 +60,20 @@ final class ShortSends
         final int offset,
         final int topicId,
         final OutgoingMessage message,
-        final long bornMs,
+        final long bornUs,
         final int length)
     {
         // Neighbouring fields are written as words, in the order of the schema. The last two words overlap.
         final byte[] base = buffer.byteArray();
         final long frame = Words.address(buffer, offset, OVERHEAD);
         final long block = frame + MessageHeaderEncoder.ENCODED_LENGTH;
-        final int bornAndLengths = (char)(bornMs - modelBornMs) |
+        final int bornAndLengths = (char)(bornUs - modelBornUs) |
             (message.keysLength() | message.propertiesLength() << Byte.SIZE) << Short.SIZE;
         Words.putLong(base, frame, HEADER);
         Words.putLong(base, block + ShortSendEncoder.sequenceEncodingOffset(),
             Words.pair((int)nextSequence, (int)message.tagHash()));
         Words.putLong(base, block + ShortSendEncoder.topicIdEncodingOffset(),
             Words.pair(topicId | message.queueId() << Short.SIZE, bornAndLengths));
-        Words.putLong(base, block + ShortSendEncoder.bornOffsetMsEncodingOffset(), Words.pair(bornAndLengths, length));
+        Words.putLong(base, block + ShortSendEncoder.bornOffsetUsEncodingOffset(), Words.pair(bornAndLengths, length));
     }
 }

@@ -9,23 +9,26 @@ import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.StepLayout;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayQueue;
 
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Sends the copies of one {@link Phase} in steps, each with the bookmark after them. The bookmark's queue is a
  * {@link FencedQueue}. The first failure ends the sender.
  * <p>
- * The messages of a step share their born time, so another born time starts a new step.
+ * The born times of a step lie within 32 ms of its first one, so a time that is further away starts a new step.
  */
 final class CopySender implements AckHandler, AutoCloseable
 {
     /** A step of this length is stored as one batch record. */
-    private static final int MAX_STEP_LENGTH = BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET;
+    private static final int MAX_STEP_LENGTH =
+        BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET - SenderField.MAX_LENGTH;
     /** More messages than a step can have. */
     private static final int SINGLE_COUNT = MAX_STEP_LENGTH / Step.lengthOf(0);
     private static final long NO_PROGRESS = -1;
@@ -42,10 +45,10 @@ final class CopySender implements AckHandler, AutoCloseable
     private final FencedQueue bookmarks;
 
     private Step open = new Step();
-    private long openBornMs;
+    private long openBornUs;
     /** Empty unless the publisher has had no room for it. */
     private Step sealed = new Step();
-    private long sealedBornMs;
+    private long sealedBornUs;
     private int maxLength;
     private boolean isResolved;
     /** So many further messages travel alone and one at a time, to find one that the target refuses. */
@@ -119,14 +122,15 @@ final class CopySender implements AckHandler, AutoCloseable
             .keys(buffer, message.keysOffset(), message.keysLength())
             .body(buffer, message.bodyOffset(), message.bodyLength());
 
-        final long bornMs = message.bornTimestampMs();
+        final long bornUs = TimeUnit.NANOSECONDS.toMicros(message.bornTimestampNs());
+        final boolean isNear = bornUs - openBornUs == (short)(bornUs - openBornUs);
         if (open.messageCount() > 0 &&
-            (bornMs != openBornMs || open.lengthBytes() + Step.lengthOf((int)copy.payloadLength()) > maxLength))
+            (!isNear || open.lengthBytes() + Step.lengthOf((int)copy.payloadLength()) > maxLength))
         {
             seal(false);
         }
-        openBornMs = bornMs;
-        open.send(topics[topicIndex], message.queueId(), copy);
+        openBornUs = 0 == open.messageCount() ? bornUs : openBornUs;
+        open.send(topics[topicIndex], message.queueId(), copy, (short)(bornUs - openBornUs));
         if (singleCount > 0)
         {
             singleMessage = "offset " + message.queueOffset() + " of queue " + message.queueId() + " of " +
@@ -156,7 +160,7 @@ final class CopySender implements AckHandler, AutoCloseable
         bookmarks.advance();
         open = sealed;
         sealed = step;
-        sealedBornMs = copies > 0 ? openBornMs : setup.target().epochClock().time();
+        sealedBornUs = copies > 0 ? openBornUs : TimeUnit.MILLISECONDS.toMicros(setup.target().epochClock().time());
         trySend();
     }
 
@@ -259,7 +263,7 @@ final class CopySender implements AckHandler, AutoCloseable
 
     private boolean trySend()
     {
-        publisher.nextBornTimestampMs(sealedBornMs);
+        publisher.nextBornTimestampUs(sealedBornUs);
         final long result = publisher.offer(sealed);
         if (result > 0)
         {

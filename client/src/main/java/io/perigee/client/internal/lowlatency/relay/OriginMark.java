@@ -3,8 +3,12 @@ package io.perigee.client.internal.lowlatency.relay;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.journal.record.OriginProperty;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordTimes;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -17,11 +21,13 @@ import java.util.regex.Pattern;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
  * The property {@link #NAME} of the copies of one topic. It lists each place that a message has come from, the first
  * one first, as {@code BROKER:LOG_ID/TOPIC} with commas between them. A message is never copied to a place on its list,
- * so relays cannot make a loop. The relay of an archive adds {@code @POSITION:STORE_TIME:QUEUE_OFFSET} to its place.
+ * so relays cannot make a loop. The relay of an archive adds {@code @POSITION:STORE_TIME:QUEUE_OFFSET:MICROSECONDS} to
+ * its place; the last number belongs to the store time, and older copies lack it.
  * <p>
  * The mark is the first property of a copy. It is found there even if the producer's own properties are not
  * well-formed. A mark in any other place was sent by an application, and is dropped.
@@ -34,10 +40,10 @@ public final class OriginMark
     private static final int VALUE_OFFSET = OriginProperty.VALUE_OFFSET;
     private static final byte SEPARATOR = ',';
     private static final byte DETAILS = '@';
-    private static final int MAX_DETAILS_LENGTH = 48;
+    private static final int MAX_DETAILS_LENGTH = 52;
     private static final Pattern LAST_PLACE =
-        Pattern.compile("(?:(.*),)?[^,@]*@(\\d{1,18}):(\\d{1,15}):(\\d{1,18})");
-    private static final int UNUSED_BYTES_MASK = RecordLayout.ALIGNMENT - 1;
+        Pattern.compile("(?:(.*),)?[^,@]*@(\\d{1,18}):(\\d{1,15}):(\\d{1,18})(?::(\\d{1,3}))?");
+    private static final int HEADER_LENGTH = RecordLayout.maxRecordLength(0);
 
     private final ExpandableArrayBuffer properties = new ExpandableArrayBuffer();
     private final byte[] origin;
@@ -58,7 +64,8 @@ public final class OriginMark
     }
 
     /**
-     * Rebuild the original of a copy in an archive: with its properties, position, store time and queue offset.
+     * Rebuild the original of a copy in an archive: with its properties, position, store time and queue offset. It has
+     * no sender, because the broker of the archive has checked only the relay.
      *
      * @return null for any other message.
      */
@@ -77,9 +84,9 @@ public final class OriginMark
             return null;
         }
 
-        final UnsafeBuffer record = new UnsafeBuffer(new byte[copy.length()]);
-        final int properties = copy.propertiesOffset() - copy.offset();
-        record.putBytes(0, source, copy.offset(), properties);
+        final UnsafeBuffer record = new UnsafeBuffer(new byte[HEADER_LENGTH + copy.length()]);
+        final int properties = HEADER_LENGTH + copy.keysLength();
+        record.putBytes(HEADER_LENGTH, source, copy.keysOffset(), copy.keysLength());
         final int earlierLength =
             null == mark.group(1) ? 0 : PropertiesCodec.append(record, properties, 0, NAME, mark.group(1));
         final int restLength = copy.bodyOffset() + copy.bodyLength() - markEnd;
@@ -87,17 +94,19 @@ public final class OriginMark
 
         final int contentLength = properties + earlierLength + restLength;
         final int length = BitUtil.align(contentLength, RecordLayout.ALIGNMENT);
-        final long storeTimeMs = Long.parseLong(mark.group(3));
-        final int flags = record.getByte(RecordLayout.FLAGS_OFFSET) & ~UNUSED_BYTES_MASK;
-        record.putInt(RecordLayout.LENGTH_OFFSET, length, LITTLE_ENDIAN);
-        record.putByte(RecordLayout.FLAGS_OFFSET, (byte)(flags | length - contentLength));
-        record.putShort(RecordLayout.PROPERTIES_LENGTH_OFFSET,
-            (short)(earlierLength + copy.bodyOffset() - markEnd), LITTLE_ENDIAN);
-        record.putLong(RecordLayout.DELIVERED_POSITION_OFFSET, Long.parseLong(mark.group(2)), LITTLE_ENDIAN);
-        record.putLong(RecordLayout.QUEUE_OFFSET_OFFSET, Long.parseLong(mark.group(4)), LITTLE_ENDIAN);
-        record.putLong(RecordLayout.STORE_TIMESTAMP_OFFSET, storeTimeMs, LITTLE_ENDIAN);
-        record.putShort(RecordLayout.QUEUE_ID_OFFSET, (short)copy.queueId(), LITTLE_ENDIAN);
-        record.putInt(RecordLayout.BORN_DELAY_OFFSET, (int)(storeTimeMs - copy.bornTimestampMs()), LITTLE_ENDIAN);
+        final long storeMs = Long.parseLong(mark.group(3));
+        final long storeUs =
+            storeMs * RecordTimes.US_PER_MS + (null == mark.group(5) ? 0 : Long.parseLong(mark.group(5)));
+        final RecordHeaderEncoder header = new RecordHeaderEncoder();
+        header.wrap(record);
+        header.moveTo(0, length - contentLength, 0);
+        header.type(RecordType.MESSAGE).termAndTopic(copy.term(), copy.topicId())
+            .queueOffset(Long.parseLong(mark.group(4))).storeTimestampAndQueue(storeMs, copy.queueId())
+            .tagHashAndUserFlag(copy.tagHash(), copy.userFlag())
+            .bornDelayAndLengths(0, copy.keysLength(), earlierLength + copy.bodyOffset() - markEnd)
+            .extension(0, 0, 0, 0, RecordTimes.bornField(storeUs, NANOSECONDS.toMicros(copy.bornTimestampNs())))
+            .stamp(SenderField.NONE);
+        header.publish(length, 0, Long.parseLong(mark.group(2)));
         return new RecordView().wrap(record, 0);
     }
 
@@ -151,6 +160,7 @@ public final class OriginMark
             end = append(end, DETAILS, message.position());
             end = append(end, (byte)':', message.storeTimestampMs());
             end = append(end, (byte)':', message.queueOffset());
+            end = append(end, (byte)':', NANOSECONDS.toMicros(message.storeTimestampNs()) % RecordTimes.US_PER_MS);
         }
         properties.putShort(VALUE_OFFSET - Short.BYTES, (short)(end - VALUE_OFFSET), LITTLE_ENDIAN);
         end = append(append(end, buffer, offset, markStart), buffer, markEnd, offset + length);

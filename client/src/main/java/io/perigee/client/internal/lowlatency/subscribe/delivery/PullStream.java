@@ -15,6 +15,7 @@ import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.FilterReplyDecoder;
@@ -167,7 +168,8 @@ public abstract class PullStream<C extends PullCursor> implements SessionFrameHa
     /** The broker may have had a higher limit than today, so keys and properties count with all that a record holds. */
     final int maxRecordLength()
     {
-        return RecordLayout.maxRecordLength(context.get(ClientContext.MAX_MESSAGE_LENGTH) + 2 * RecordLayout.U16_MAX);
+        return RecordLayout.maxRecordLength(
+            SenderField.MAX_LENGTH + context.get(ClientContext.MAX_MESSAGE_LENGTH) + 2 * RecordLayout.U16_MAX);
     }
 
     /** Shared by frames and direct read. It is created for the first batch record. */
