@@ -17,6 +17,7 @@ import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.example.batch.BatchProducer;
+import io.perigee.example.desk.Desk;
 import io.perigee.example.lowlatency.LowLatencyPublisher;
 import io.perigee.example.lowlatency.LowLatencySubscriber;
 import io.perigee.example.matching.Takeover;
@@ -87,6 +88,9 @@ class ExamplesSystemTest
             assertTrue(run((args) -> LowLatencyPublisher.main(args), "100000").contains("stored 100000 of 100000"));
             assertTrue(run((args) -> LowLatencySubscriber.main(args), "100000")
                 .contains("received 100000 messages, the last one is 99999"));
+
+            assertEquals(6, count(run(Desk::main, ""), " from a client without a certificate, offered at "));
+            assertTrue(run(Desk::main, "").contains("instance 4 is closed: cancelling [order 10, order 11, order 12]"));
         }
     }
 
