@@ -57,9 +57,10 @@ public final class MessagePrinter
             final String key = MessageText.keys(message);
             final String tag = MessageText.properties(message).get(MessageText.TAGS_PROPERTY);
             final Map<String, String> headers = MessageText.headers(message);
+            // The sender precedes the time, where no key or body can imitate it.
             out.println(MessageText.printable((areBrokersNamed ? broker + " " : "") + topic + "/" + message.queueId() +
-                " offset " + message.queueOffset() + "  " + MessageText.time(message.storeTimestampNs()) +
-                (message.sender().isEmpty() ? "" : "  sender=" + message.sender()) +
+                " offset " + message.queueOffset() + (message.sender().isEmpty() ? "" : " from " + message.sender()) +
+                "  " + MessageText.time(message.storeTimestampNs()) +
                 (key.isEmpty() ? "" : "  key=" + key) + (null == tag ? "" : "  tag=" + tag) + "  " +
                 (headers.isEmpty() ? "" : headers + "  ") + MessageText.body(message)));
         }

@@ -6,14 +6,19 @@ import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.SenderField;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -42,6 +47,38 @@ class MessageTextTest
 
         assertArrayEquals(body, MessageText.bodyBytes(message(compressed, "ZLIB:" + body.length)));
         assertArrayEquals(compressed, MessageText.bodyBytes(message(compressed, "ZLIB:7")));
+    }
+
+    @Test
+    void shouldPrintTheSenderWhereNoBodyCanImitateIt()
+    {
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        final MessagePrinter printer =
+            new MessagePrinter(new PrintStream(out, true, StandardCharsets.UTF_8), "orders", false, null, false);
+
+        printer.print("b0", messageOf("risk", "buy"));
+        printer.print("b0", messageOf("", "from risk  buy"));
+
+        assertEquals(List.of(
+            "orders/0 offset 0 from risk  1970-01-01T00:00:01.000020Z  buy",
+            "orders/0 offset 0  1970-01-01T00:00:01.000020Z  from risk  buy"),
+            out.toString(StandardCharsets.UTF_8).lines().toList());
+    }
+
+    private static RecordView messageOf(final String name, final String body)
+    {
+        final SenderField sender = new SenderField(name);
+        final UnsafeBuffer record =
+            new UnsafeBuffer(new byte[RecordLayout.recordLength(sender.length() + body.length())]);
+        final int end = RecordLayout.HEADER_LENGTH + sender.length() +
+            record.putStringWithoutLengthAscii(RecordLayout.HEADER_LENGTH + sender.length(), body);
+        final RecordHeaderEncoder header = new RecordHeaderEncoder();
+        header.wrap(record);
+        header.moveTo(0, record.capacity() - end, 0);
+        header.type(RecordType.MESSAGE).storeTimestampAndQueue(1_000, 0)
+            .bornDelayAndLengths(RecordTimes.bornField(1_000_020, 1_000_000), 0, 0).stamp(sender);
+        header.publish(record.capacity(), 0, 0);
+        return new RecordView().wrap(record, 0);
     }
 
     private static RecordView message(final byte[] body, final String compression)
