@@ -435,7 +435,7 @@ public enum ErrorCode
     /** The broker refuses the scratch messages of a client's warm-up. */
     NO_SPARE_SPACE(3009, "the broker has no space to spare for the messages of a warm-up",
         "They may take a hundredth of its disk or of its longest log, and nothing on a disk that is nearly full. " +
-        "Warm up less often, or give the broker more space."),
+        "Give the broker more space, or wait until retention has removed earlier ones."),
     /** A slave is not promoted, because its log starts later than that of its master. */
     LOG_SHORT(3010, "the slave lacks old messages that its master has kept",
         "Start the master again, promote another slave with --id, or give those messages up with --accept-loss."),

@@ -187,8 +187,8 @@ public final class WarmUp
 
     private long warn(final String reason)
     {
-        real.warningHandler().accept("the warm-up has failed, so the first messages are slower: " + reason + ". Set " +
-            PerigeeServerContext.WARM_UP + " to 0 to start without it.");
+        real.warningHandler().accept("the warm-up has failed, so the first messages are slower: " + reason +
+            ". Remove that cause, or set " + PerigeeServerContext.WARM_UP + " to 0 to skip the warm-up.");
         return 0;
     }
 }

@@ -156,6 +156,20 @@ class WarmUpTest
     }
 
     @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldSayThatItMayNotReadTheScratchTopic(final SimulatedCluster cluster)
+    {
+        cluster.applyPolicy(new Policy(Map.of("risk",
+            new UserRules(List.of("orders"), List.of("%WARM_UP%*"), List.of(), List.of(), false, Quotas.NONE)),
+            Quotas.NONE, Set.of()));
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().credentials(Path.of("risk.pem"))))
+        {
+            final String skipped = client.warmUp().skipped();
+
+            assertTrue(skipped.contains("'read'") && skipped.contains(ErrorCode.ACCESS_DENIED.label()), skipped);
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
     void shouldEndInTimeWithoutABroker(final SimulatedCluster cluster) throws Exception
     {
         try (Shop shop = new Shop(cluster.nameServer());

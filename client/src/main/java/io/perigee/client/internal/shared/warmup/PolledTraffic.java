@@ -327,6 +327,13 @@ public final class PolledTraffic implements WarmUpTraffic
         }
         // Some polls have no ack handler that could count.
         storedCount = window.sentCount() - inFlight();
+        for (final Subscriber subscriber : subscribers)
+        {
+            if (null != subscriber.refusal(topic))
+            {
+                throw subscriber.refusal(topic);
+            }
+        }
     }
 
     private int inFlight()
