@@ -82,9 +82,9 @@ class StampedBatchTest
             messages.add(describe(view));
             if (0 != messages.size() % 3)
             {
-                final UnsafeBuffer copy = new UnsafeBuffer(new byte[view.length()]);
-                copy.putBytes(0, view.buffer(), view.offset(), view.length());
-                assertEquals(messages.getLast(), describe(new RecordView().wrap(copy, 0)));
+                final byte[] copy = new byte[view.length()];
+                view.buffer().getBytes(view.offset(), copy);
+                assertEquals(messages.getLast(), describe(new RecordView().wrap(new UnsafeBuffer(copy), 0)));
             }
         }
         return messages;
