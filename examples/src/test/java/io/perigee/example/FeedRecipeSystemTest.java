@@ -123,7 +123,11 @@ class FeedRecipeSystemTest
     {
         former.suspend(isPaused);
         final ChildProcess successor = start();
-        former.suspend(false);
+        // One that was not paused may have ended already.
+        if (isPaused)
+        {
+            former.suspend(false);
+        }
         assertEquals(1, former.awaitExit(TIMEOUT));
         assertTrue(former.errors().contains(ErrorCode.PRODUCER_REPLACED.label()), former::errors);
         return successor;
