@@ -66,7 +66,7 @@ final class ResultTables
                 line.peerName(), line.text(line.peer().median()), line.ahead()));
         }
         table.addAll(measuredLater(campaign.headlines().stream().map(Campaign.Headline::line),
-            (line) -> "The figures beside " + line.peerName(), (facts) -> "Measured on " + facts.date() +
+            Line::label, (facts) -> "Measured on " + facts.date() +
             ", with version " + facts.environment().path("version").asString() + "."));
         return table;
     }
