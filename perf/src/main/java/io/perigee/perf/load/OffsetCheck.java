@@ -32,7 +32,7 @@ final class OffsetCheck
         this.traffic = traffic;
         final Peer peer = settings.get(LoadKey.PEER);
         final boolean hasOffsets = UseCase.PUB_SUB == settings.get(LoadKey.USE_CASE) && Peer.CLUSTER != peer &&
-            !settings.get(LoadKey.WORKLOAD).isEcho();
+            !settings.get(LoadKey.WORKLOAD).isEcho() && 0 == settings.get(LoadKey.FEED_STEP);
         isRead = hasOffsets && settings.subscriptions() > 0 && 0 == settings.get(LoadKey.WATCHED_KEYS);
         counts = hasOffsets && !isRead && Peer.ARCHIVE != peer && !settings.hasSeveralHosts() ?
             new AtomicLongArray(traffic.topics() * traffic.queues()) : null;

@@ -4,6 +4,7 @@ import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.Feed;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.PublishedTopic;
@@ -63,6 +64,7 @@ class PerigeeTarget extends LoadTarget
     private final BrokerFigures figures;
 
     private boolean hasTopics;
+    private int feedCount;
 
     PerigeeTarget(final LoadSettings settings)
     {
@@ -163,6 +165,11 @@ class PerigeeTarget extends LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
+        if (settings.get(LoadKey.FEED_STEP) > 0)
+        {
+            return newFeed(ackListener);
+        }
+
         final boolean isIdempotent = settings.has(LoadKey.MIXED) || survivesElections();
         final Publisher publisher = isIdempotent ?
             client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
@@ -174,6 +181,19 @@ class PerigeeTarget extends LoadTarget
                 settings.get(LoadKey.WINDOW) + ": lower the window");
         }
         return new PerigeePublisher(publisher, attributesOf(publisher), ackListener, survivesElections());
+    }
+
+    /** A later run takes over the names of this one, so that a broker does not collect them. */
+    private LoadPublisher newFeed(final AckListener ackListener)
+    {
+        final Feed feed = client.addFeed("perf-" + settings.get(LoadKey.ROLE).hashCode() + "-" + ++feedCount, topic);
+        feed.awaitPosition(CONNECT_TIMEOUT);
+        final PublishedTopic[] topics = IntStream.range(0, traffic.topics())
+            .mapToObj((i) -> 0 == i ? feed.topic() : feed.addTopic(topic(i))).toArray(PublishedTopic[]::new);
+        await(() -> feed.poll() >= 0 && Stream.of(topics).allMatch(PublishedTopic::isResolved),
+            "the feed did not find all topics");
+        return new FeedPublisher(
+            feed, new TrafficAttributes(traffic, topics), ackListener, settings.get(LoadKey.FEED_STEP));
     }
 
     @Override

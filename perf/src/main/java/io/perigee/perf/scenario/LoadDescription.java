@@ -21,7 +21,7 @@ public final class LoadDescription
         LoadKey.THREADS, LoadKey.CONSUMERS, LoadKey.KEYS, LoadKey.WATCHED_KEYS, LoadKey.TAGS, LoadKey.BURST_SIZE,
         LoadKey.PAYLOADS, LoadKey.RANDOM_PERCENT, LoadKey.LATE_SUBSCRIBERS, LoadKey.BACKLOG, LoadKey.MAX_LAG,
         LoadKey.WARMUP_REPLAYS, LoadKey.PUBLISHER_HOSTS, LoadKey.SUBSCRIBER_HOSTS, LoadKey.SIMULATED_HOSTS,
-        LoadKey.MIDDLE_BURST);
+        LoadKey.MIDDLE_BURST, LoadKey.FEED_STEP);
 
     /** The keys that describe the messages and clients. The others describe the set-up and the length of a run. */
     public static final List<String> LOAD_KEYS = Stream.concat(

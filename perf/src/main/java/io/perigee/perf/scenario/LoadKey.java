@@ -121,6 +121,8 @@ public final class LoadKey<T>
     public static final LoadKey<Boolean> POLLING = flag("POLLING");
     /** The low-latency publishers repeat sends whose outcome is unknown. */
     public static final LoadKey<Boolean> IDEMPOTENT = flag("IDEMPOTENT");
+    /** Each low-latency publisher is a feed whose positions rise by so much; 0 for none. */
+    public static final LoadKey<Integer> FEED_STEP = count("FEED_STEP", 0);
     /** Subscribers read the broker's log directly. */
     public static final LoadKey<Boolean> DIRECT = flag("DIRECT");
     /** The idle subscribers share their links, as the classic consumers of a process do. */

@@ -228,6 +228,7 @@ public final class WorkloadKeys
         add("target", (settings, text) -> choice(text, Stream.of(Target.values())
             .collect(Collectors.toMap(Target::label, Function.identity()))).applyTo(settings));
         addFlag("idempotent", LoadKey.IDEMPOTENT);
+        addCount("feedStep", LoadKey.FEED_STEP, 0, 1_000_000);
         addFlag("direct", LoadKey.DIRECT);
         addFlag("placed", LoadKey.PLACED);
         addFlag("sharedLinks", LoadKey.SHARED_LINKS);

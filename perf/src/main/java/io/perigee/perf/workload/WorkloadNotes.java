@@ -128,7 +128,7 @@ public final class WorkloadNotes
             "producersPerTopic", "publisherThreads", "consumerPerSubscription");
         ignored(isAeron || Target.NATS == target, reason, "keys", "keyDistributor");
         ignored(isAeron || Target.NATS == target || Target.KAFKA == target, reason, "tags");
-        ignored(isAeron || load.isTcp() || load.has(LoadKey.CLASSIC), reason, "idempotent");
+        ignored(isAeron || load.isTcp() || load.has(LoadKey.CLASSIC), reason, "idempotent", "feedStep");
         ignored(target.isPeer(), reason, workload.keysStarting(WorkloadKeys.SETTING_PREFIX).toArray(String[]::new));
         final List<String> peerKeys = workload.keysStarting(PeerPart.PREFIX);
         add(target.parts().isEmpty() && !peerKeys.isEmpty(), "%s: no effect %s.", String.join(", ", peerKeys), reason);

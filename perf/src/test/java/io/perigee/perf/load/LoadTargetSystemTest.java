@@ -91,6 +91,22 @@ class LoadTargetSystemTest
     }
 
     @Test
+    void shouldCheckTheMessagesOfAFeedWithGaps()
+    {
+        final LoadSettings settings = newSettings().with(LoadKey.SIZE_BYTES, 100)
+            .with(LoadKey.WORKLOAD, Workload.E2E).with(LoadKey.CARRIER, Carrier.IPC).with(LoadKey.FLUSH, "async")
+            .with(LoadKey.FEED_STEP, 3).with(LoadKey.QUEUES, 4);
+
+        try (LoadTarget target = new PerigeeTarget(settings))
+        {
+            final LoadResult result = new LoadRun(settings, target, new LoadControl()).run();
+
+            assertEquals("", result.failure());
+            assertEquals(500, result.json().path("received").asLong());
+        }
+    }
+
+    @Test
     void shouldCheckTheMixedLoadAtEachSubscriberInEachStep()
     {
         final LoadSettings settings = LoadStep.combine(
