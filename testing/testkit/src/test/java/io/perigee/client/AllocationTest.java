@@ -52,6 +52,29 @@ class AllocationTest extends ClientFixture
     }
 
     @Test
+    void shouldFeedWithoutAllocating()
+    {
+        final Feed feed = client().addFeed("xnas", "orders");
+        feed.awaitPosition(TIMEOUT);
+
+        assertNoAllocation(() -> allocatedBy(() ->
+        {
+            // Each tenth position follows a gap.
+            for (int i = 0; i < WINDOW; i++)
+            {
+                feed.tryOffer(++handled + handled / 10, message.body(body, 0, 100));
+            }
+        }) + allocatedBy(() ->
+        {
+            while (link(Lane.REQUEST).hasUnread())
+            {
+                feed.poll();
+            }
+        }));
+        assertEquals(handled + handled / 10, feed.position());
+    }
+
+    @Test
     void shouldOfferStepsWithoutAllocating()
     {
         final Publisher publisher = client().addIdempotentPublisher("orders", "", 0);

@@ -13,10 +13,8 @@ import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The application's side of a feed: checks the positions, leaves out repeats, and waits for room. Its publisher sends,
@@ -25,20 +23,22 @@ import java.util.concurrent.TimeUnit;
 public final class DefaultFeed implements Feed
 {
     /** A program that only offers still reads its answers this often. */
-    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long POLL_INTERVAL_US = 100;
 
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
     private final ClientContext context;
-    private final NanoClock clock;
     private final String name;
     private final DefaultPublisher publisher;
     private final PublisherSessions sessions;
     private final FeedSession feed;
     private final CallGuard guard;
     private final Deadline waits;
-    private long nextPollNs;
+    /** The born time of the last message before the last poll of an offer. */
+    private long polledUs;
     /** The last position that was sent or left out. */
     private long offeredPosition;
+    /** Whether that position was left out. */
+    private boolean isRepeat;
     private boolean hasLoggedRepeat;
 
     /** @param publisher an idempotent one for the topic at that broker, which was not polled yet. */
@@ -48,13 +48,11 @@ public final class DefaultFeed implements Feed
         this.context = context;
         this.name = name;
         this.publisher = publisher;
-        clock = context.nanoClock();
         sessions = publisher.sessions();
         feed = new FeedSession(context, name, publisher.topic().name(), brokerName, sessions);
         sessions.feed = feed;
         guard = publisher.guard();
         waits = new Deadline(context, 0);
-        nextPollNs = clock.nanoTime();
     }
 
     @Override
@@ -103,11 +101,11 @@ public final class DefaultFeed implements Feed
     @Override
     public void offer(final long position, final OutgoingMessage message)
     {
-        pollIfDue();
         for (long result = tryOffer(position, message); result < 0; result = tryOffer(position, message))
         {
             awaitRoom(result, position, null == message.topic() ? topic() : message.topic());
         }
+        pollIfDue();
     }
 
     @Override
@@ -120,12 +118,12 @@ public final class DefaultFeed implements Feed
     public void offerBatch(
         final long position, final PublishedTopic target, final int queueId, final MessageBatch batch)
     {
-        pollIfDue();
         long result;
         while ((result = tryOfferBatch(position, target, queueId, batch)) < 0)
         {
             awaitRoom(result, position, target);
         }
+        pollIfDue();
     }
 
     @Override
@@ -232,6 +230,7 @@ public final class DefaultFeed implements Feed
             return result;
         }
         offeredPosition = position;
+        isRepeat = false;
         feed.onSent(position);
         return position;
     }
@@ -239,6 +238,7 @@ public final class DefaultFeed implements Feed
     private void onRepeat(final long position)
     {
         offeredPosition = position;
+        isRepeat = true;
         if (!hasLoggedRepeat)
         {
             hasLoggedRepeat = true;
@@ -247,12 +247,13 @@ public final class DefaultFeed implements Feed
         }
     }
 
+    /** The born time saves a second reading of the clock. A repeat has none, so it always polls. */
     private void pollIfDue()
     {
-        final long nowNs = clock.nanoTime();
-        if (nowNs - nextPollNs >= 0)
+        final long bornUs = sessions.sends.lastBornTimestampUs();
+        if (isRepeat || Math.abs(bornUs - polledUs) >= POLL_INTERVAL_US)
         {
-            nextPollNs = nowNs + POLL_INTERVAL_NS;
+            polledUs = bornUs;
             poll();
         }
     }
