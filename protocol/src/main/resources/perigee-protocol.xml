@@ -416,7 +416,7 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kind 4, and the first due time for kind 8"/>
     <field name="endTimestampMs" id="4" type="int64" description="Stored at this time or earlier; for kinds 1 and 2"/>
-    <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kinds 5 and 9; for kind 8 the first log position among the messages of the first due time"/>
+    <field name="position" id="5" type="int64" description="Log position for kind 3; for kind 4 the microseconds after its time, 0 to 999; queue offset for kinds 5 and 9; for kind 8 the first log position among the messages of the first due time"/>
     <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset, 6 last value of a key, 7 list of last values, 8 list of delayed messages, 9 last values from an offset of a queue on, also of removed queues"/>
     <field name="topicId" id="7" type="int32" description="Not for kind 3"/>
     <field name="queueId" id="8" type="int32" description="For kinds 4, 5 and 9"/>

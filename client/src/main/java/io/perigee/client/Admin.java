@@ -14,6 +14,7 @@ import io.perigee.settings.SettingValue;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -597,6 +598,9 @@ public interface Admin extends AutoCloseable
      * @return its location; if there is none, the offset of the next message to be written.
      */
     MessageLocation searchOffset(String topic, int queueId, long timestampMs);
+
+    /** The same, exact to a microsecond. */
+    MessageLocation searchOffset(String topic, int queueId, Instant time);
 
     /**
      * Send a request to create a topic, without waiting for the answer.

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
+import static io.perigee.journal.record.RecordTimes.US_PER_MS;
 import static io.perigee.platform.idle.WaitPlan.FOREVER;
 
 /**
@@ -368,7 +369,8 @@ public final class Searcher implements Duty
             {
                 return answerUnreadable(queue, byTime.probeOffset(), nowNs);
             }
-            byTime.onProbe(reader.message().storeTimestampMs());
+            // Less the microseconds of the wanted time, a store time has its millisecond exactly if it is late enough.
+            byTime.onProbe(Math.floorDiv(reader.message().storeTimestampUs() - search.position, US_PER_MS));
         }
 
         return byTime.isDone() && isFoundAt(queue, byTime.queueOffset(), nowNs);

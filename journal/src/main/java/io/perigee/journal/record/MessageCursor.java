@@ -154,6 +154,11 @@ public final class MessageCursor
         return RecordLayout.storeTimestampMs(buffer, record);
     }
 
+    public long storeTimestampUs()
+    {
+        return RecordTimes.storeUs(buffer, record);
+    }
+
     /** Holds the keys and properties of the message, until the cursor moves. */
     public DirectBuffer buffer()
     {

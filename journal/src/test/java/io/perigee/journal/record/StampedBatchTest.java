@@ -1,8 +1,10 @@
 package io.perigee.journal.record;
 
+import com.sun.management.ThreadMXBean;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -45,6 +47,26 @@ class StampedBatchTest
             assertEquals(
                 expected.subList(first, expected.size()), read(excerpt(record, distances.get(first))), "seed " + seed);
         }
+    }
+
+    @Test
+    void shouldGiveThemWithoutAllocating()
+    {
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final SplittableRandom random = new SplittableRandom(1);
+        long least = Long.MAX_VALUE;
+        long sum = 0;
+        for (int round = 0; round < 100; round++)
+        {
+            final UnsafeBuffer record = batch(random);
+            assertTrue(reader.wrap(record, 0, record.capacity(), POSITION) && reader.moveTo(reader.firstOffset()));
+            final RecordView view = reader.expand();
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            sum += view.bornTimestampNs() - view.storeTimestampNs() + ("u".contentEquals(view.sender()) ? 1 : 0);
+            final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            least = view.sender().isEmpty() ? least : Math.min(least, allocated);
+        }
+        assertEquals(0, least, "with the sum " + sum);
     }
 
     @Test

@@ -186,7 +186,7 @@ final class QueryCommand implements Callable<Integer>
         {
             if (queueIds.isEmpty() || queueIds.contains(queueId))
             {
-                places.put(queueId, admin.searchOffset(topic, queueId, what.time.toEpochMilli()));
+                places.put(queueId, admin.searchOffset(topic, queueId, what.time));
             }
         }
         return places;

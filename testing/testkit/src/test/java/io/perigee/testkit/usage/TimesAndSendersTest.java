@@ -27,6 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -137,6 +138,24 @@ class TimesAndSendersTest implements TransactionHandler
         }
     }
 
+    @PerigeeSimulation(topics = "orders:1", replicas = 1)
+    void shouldSearchByTheMicrosecond(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = connect(""); Admin admin = client.admin())
+        {
+            sendEachKind(cluster, client, "");
+            final List<Long> times = assertRead(cluster, client, all());
+
+            for (final long timeNs : Set.copyOf(times))
+            {
+                final Instant time = Instant.EPOCH.plusNanos(timeNs);
+                assertEquals(times.indexOf(timeNs), admin.searchOffset(TOPIC, 0, time).queueOffset());
+                assertEquals(
+                    times.lastIndexOf(timeNs) + 1, admin.searchOffset(TOPIC, 0, time.plusNanos(1)).queueOffset());
+            }
+        }
+    }
+
     @Override
     public TransactionDecision onPrepared(final long sequence, final long transactionId)
     {
@@ -200,7 +219,9 @@ class TimesAndSendersTest implements TransactionHandler
         }
     }
 
-    private void assertRead(final SimulatedCluster cluster, final PerigeeClient client, final Subscription subscription)
+    /** Returns the store times. */
+    private List<Long> assertRead(
+        final SimulatedCluster cluster, final PerigeeClient client, final Subscription subscription)
     {
         final Map<Integer, Stamp> read = new HashMap<>();
         final List<Long> storeTimes = new ArrayList<>();
@@ -217,6 +238,7 @@ class TimesAndSendersTest implements TransactionHandler
         assertEquals(offered, read);
         assertEquals(storeTimes.stream().sorted().toList(), storeTimes);
         assertTrue(storeTimes.stream().map((timeNs) -> timeNs % 1_000_000).distinct().count() > 3);
+        return storeTimes;
     }
 
     private OutgoingMessage message(final int length)

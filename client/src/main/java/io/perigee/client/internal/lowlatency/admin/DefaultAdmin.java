@@ -46,6 +46,7 @@ import io.perigee.settings.SettingValue;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -547,8 +548,14 @@ public final class DefaultAdmin implements Admin
     @Override
     public MessageLocation searchOffset(final String topic, final int queueId, final long timestampMs)
     {
+        return searchOffset(topic, queueId, Instant.ofEpochMilli(timestampMs));
+    }
+
+    @Override
+    public MessageLocation searchOffset(final String topic, final int queueId, final Instant time)
+    {
         checkWhole(topic);
-        final Call<QueueCalls.Found> search = QueueCalls.byTime(describeTopic(topic).topicId(), queueId, timestampMs);
+        final Call<QueueCalls.Found> search = QueueCalls.byTime(describeTopic(topic).topicId(), queueId, time);
         return searches.admit(calls, () -> read(search, topic, queueId)).first();
     }
 

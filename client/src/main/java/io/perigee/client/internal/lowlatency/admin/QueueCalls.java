@@ -7,11 +7,14 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Call;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetResetEncoder;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -19,6 +22,7 @@ import java.util.function.ToLongFunction;
 /** The calls about the offsets and messages of queues. */
 public final class QueueCalls
 {
+    private static final int NS_PER_US = 1_000;
     private static final int MAX_KEY_LENGTH = 1024;
 
     /**
@@ -91,6 +95,14 @@ public final class QueueCalls
     public static Call<Found> byTime(final int topicId, final int queueId, final long timestampMs)
     {
         return search((out) -> out.offsetByTime(topicId, queueId, timestampMs));
+    }
+
+    /** Store times have whole microseconds, so a time between two counts as the later one. */
+    static Call<Found> byTime(final int topicId, final int queueId, final Instant time)
+    {
+        final Instant whole = time.plusNanos(NS_PER_US - 1);
+        final int laterUs = whole.get(ChronoField.MICRO_OF_SECOND) % (int)RecordTimes.US_PER_MS;
+        return search((out) -> out.offsetByTime(topicId, queueId, whole.toEpochMilli(), laterUs));
     }
 
     public static Call<Found> byPosition(final long position)

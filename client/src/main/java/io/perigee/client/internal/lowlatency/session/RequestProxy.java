@@ -168,7 +168,13 @@ public class RequestProxy
     /** Find the first message of a queue that was stored at a time or later. */
     public final long offsetByTime(final int topicId, final int queueId, final long timestampMs)
     {
-        return search(SEARCH_TIME, topicId, queueId, "", timestampMs, 0, 0, 1);
+        return offsetByTime(topicId, queueId, timestampMs, 0);
+    }
+
+    /** The same for a time that is so many microseconds later. */
+    public final long offsetByTime(final int topicId, final int queueId, final long timestampMs, final int laterUs)
+    {
+        return search(SEARCH_TIME, topicId, queueId, "", timestampMs, 0, laterUs, 1);
     }
 
     /** Look up the message at a position of the log. */
