@@ -446,7 +446,7 @@
     <group name="messages" id="7" dimensionType="groupSizeEncoding">
       <field name="position" id="8" type="int64" description="Log position; -1 for kinds 4 and 5 if there is no such message"/>
       <field name="queueOffset" id="9" type="int64" description="Without a message: the end of the queue"/>
-      <field name="storeTimestampMs" id="10" type="int64"/>
+      <field name="storeTimestampUs" id="10" type="int64" description="-1 without a message"/>
       <field name="topicId" id="11" type="int32"/>
       <field name="queueId" id="12" type="int32"/>
     </group>

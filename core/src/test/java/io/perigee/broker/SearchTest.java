@@ -307,7 +307,7 @@ class SearchTest
         final MessageQueryReplyDecoder.MessagesDecoder message = reply.messages().next();
         assertEquals(1, message.topicId());
         assertEquals(queueId, message.queueId());
-        return new long[]{message.queueOffset(), message.storeTimestampMs()};
+        return new long[]{message.queueOffset(), Math.floorDiv(message.storeTimestampUs(), 1000)};
     }
 
     private MessageQueryReplyDecoder backlog(final long queueOffset)

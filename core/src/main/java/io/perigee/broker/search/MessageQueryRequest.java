@@ -221,7 +221,7 @@ final class MessageQueryRequest extends Request
             messages.next()
                 .position(search.position(row))
                 .queueOffset(search.queueOffset(row))
-                .storeTimestampMs(search.storeTimestampMs(row))
+                .storeTimestampUs(search.storeTimestampUs(row))
                 .topicId(search.topicId(row))
                 .queueId(search.queueId(row));
         }

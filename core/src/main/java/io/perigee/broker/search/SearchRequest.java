@@ -67,7 +67,7 @@ public final class SearchRequest
     DelayedScan delayed;
     private final long[] positions = new long[KeyLookup.MAX_COUNT];
     private final long[] queueOffsets = new long[KeyLookup.MAX_COUNT];
-    private final long[] storeTimestampsMs = new long[KeyLookup.MAX_COUNT];
+    private final long[] storeTimestampsUs = new long[KeyLookup.MAX_COUNT];
     private final int[] topicIds = new int[KeyLookup.MAX_COUNT];
     private final int[] queueIds = new int[KeyLookup.MAX_COUNT];
 
@@ -105,13 +105,13 @@ public final class SearchRequest
     void addRow(
         final long rowPosition,
         final long queueOffset,
-        final long storeTimestampMs,
+        final long storeTimestampUs,
         final int rowTopicId,
         final int rowQueueId)
     {
         positions[rowCount] = rowPosition;
         queueOffsets[rowCount] = queueOffset;
-        storeTimestampsMs[rowCount] = storeTimestampMs;
+        storeTimestampsUs[rowCount] = storeTimestampUs;
         topicIds[rowCount] = rowTopicId;
         queueIds[rowCount] = rowQueueId;
         rowCount++;
@@ -127,9 +127,9 @@ public final class SearchRequest
         return queueOffsets[row];
     }
 
-    public long storeTimestampMs(final int row)
+    public long storeTimestampUs(final int row)
     {
-        return storeTimestampsMs[row];
+        return storeTimestampsUs[row];
     }
 
     public int topicId(final int row)

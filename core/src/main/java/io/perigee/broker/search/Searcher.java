@@ -400,7 +400,7 @@ public final class Searcher implements Duty
         if (count > 0 && search.rowCount > 0)
         {
             search.backlogBytes = Math.round((double)sampledBytes / samples * count);
-            search.ageMs = Math.max(0, epochClock.time() - search.storeTimestampMs(0));
+            search.ageMs = Math.max(0, epochClock.time() - search.storeTimestampUs(0) / US_PER_MS);
         }
         return true;
     }
@@ -480,6 +480,6 @@ public final class Searcher implements Duty
     {
         final MessageCursor message = reader.message();
         search.addRow(message.position(), message.queueOffset(),
-            message.storeTimestampMs(), message.topicId(), message.queueId());
+            message.storeTimestampUs(), message.topicId(), message.queueId());
     }
 }

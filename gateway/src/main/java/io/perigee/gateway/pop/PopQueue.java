@@ -348,7 +348,7 @@ final class PopQueue
     {
         final RecordView record = delivered.message.record();
         final MessageLocation location = new MessageLocation(
-            record.topicId(), record.queueId(), record.queueOffset(), record.position(), record.storeTimestampMs());
+            record.topicId(), record.queueId(), record.queueOffset(), record.position(), record.storeTimestampNs());
         delivered.attemptId = "";
         hide(delivered, DEAD_LETTER_RETRY_MS);
         group.sendBack(location, DEAD_LETTER, 0).whenComplete((ignored, failure) ->

@@ -165,7 +165,7 @@ final class QueryCommand implements Callable<Integer>
             new Table("=topic", brokers.column(), "QUEUE", "OFFSET", "=position", "STORED=storeTimestampMs");
         places.forEach((broker, ofBroker) -> ofBroker.forEach((queueId, place) ->
             table.row(topic, broker, queueId, place.queueOffset(), place.isMessage() ? place.position() : null,
-                place.isMessage() ? Instant.ofEpochMilli(place.storeTimestampMs()) : null)));
+                place.isMessage() ? Instant.EPOCH.plusNanos(place.storeTimestampNs()) : null)));
         return table.text(client.isJson());
     }
 

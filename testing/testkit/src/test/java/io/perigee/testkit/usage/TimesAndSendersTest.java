@@ -149,6 +149,7 @@ class TimesAndSendersTest implements TransactionHandler
             for (final long timeNs : Set.copyOf(times))
             {
                 final Instant time = Instant.EPOCH.plusNanos(timeNs);
+                assertEquals(timeNs, admin.searchOffset(TOPIC, 0, time).storeTimestampNs());
                 assertEquals(times.indexOf(timeNs), admin.searchOffset(TOPIC, 0, time).queueOffset());
                 assertEquals(
                     times.lastIndexOf(timeNs) + 1, admin.searchOffset(TOPIC, 0, time.plusNanos(1)).queueOffset());

@@ -137,7 +137,7 @@ public final class QueueCalls
     {
         final MessageQueryReplyDecoder reply = answer.found();
         reply.messages().forEach((row) -> locations.add(new MessageLocation(
-            row.topicId(), row.queueId(), row.queueOffset(), row.position(), row.storeTimestampMs())));
+            row.topicId(), row.queueId(), row.queueOffset(), row.position(), row.storeTimestampUs() * NS_PER_US)));
 
         return reply.remaining() > 0 ? Call.nextFrame((next) -> collect(next, locations)) : Call.done(answer.result(
             new Found(locations, 0 != reply.cut(), new Admin.Backlog(reply.backlogBytes(), reply.ageMs()))));
