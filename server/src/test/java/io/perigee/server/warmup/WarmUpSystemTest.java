@@ -99,6 +99,6 @@ class WarmUpSystemTest
         assertEquals(0, warmUp.runOnce());
 
         assertEquals(1, warnings.size());
-        assertTrue(warnings.get(0).contains("missing (java.io.tmpdir). Set perigee.broker.warm.up to 0"));
+        assertTrue(warnings.get(0).contains("missing (java.io.tmpdir). Remove that cause, or set perigee.broker.warm"));
     }
 }
