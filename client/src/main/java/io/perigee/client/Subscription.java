@@ -267,7 +267,8 @@ public final class Subscription implements Cloneable
      * group. A message must also pass any tag or SQL filter.
      *
      * @param patterns to add, or none for an empty list. Each is a whole key such as {@code fx.EURUSD}, a prefix that
-     *                 ends at a dot such as {@code eq.XNAS.>}, or {@code >} for all messages.
+     *                 ends at a dot such as {@code eq.XNAS.>}, or {@code >} for all messages. A {@code *} stands for
+     *                 one part, as in {@code fx.*.USD}, or for the rest of the last part, as in {@code fx.EUR*}.
      * @return this.
      * @throws PerigeeException if a pattern is malformed, or the list would have more than 200,000.
      */

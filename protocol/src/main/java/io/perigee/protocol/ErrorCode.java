@@ -144,7 +144,7 @@ public enum ErrorCode
         "A topic whose name starts with '%' cannot keep last values."),
     /** A pattern of a watch list is malformed. */
     PATTERN_INVALID(1050, "the key pattern is not valid",
-        "Write a whole key such as fx.EURUSD, or a prefix such as eq.XNAS.>, of at most 255 bytes."),
+        "Write a whole key such as fx.EURUSD, or a pattern such as fx.*.USD, fx.EUR* or fx.>, of at most 255 bytes."),
     /** A watch list is full, or the broker has no room for its patterns. */
     TOO_MANY_PATTERNS(1051, "the watch list would exceed a limit",
         "Watch fewer keys or tags, or use prefixes. If the broker is full, raise perigee.broker.max.watch.memory."),

@@ -76,14 +76,14 @@ public final class SessionList
     /**
      * Collect the patterns that were added after a change.
      *
-     * @return their count; {@link #UNLISTED} if the array is too short, or one of them is a prefix.
+     * @return their count; {@link #UNLISTED} if the array is too short, or one of them has a wildcard.
      */
     public int addedKeys(final int afterNumber, final KeyPattern[] keys)
     {
         int count = 0;
         for (Watcher key = patterns.before(null); null != key && key.number > afterNumber; key = patterns.before(key))
         {
-            if (key.isPrefix() || keys.length == count)
+            if (!key.isExact() || keys.length == count)
             {
                 return UNLISTED;
             }

@@ -19,6 +19,8 @@ public final class WatchLists
     private static final int LIST_BYTES = 1024;
     /** The heap of a pattern without its text: a watcher, and its slots in the tables of list and topic. */
     private static final int PATTERN_BYTES = 128;
+    /** The same for each part of a pattern with a star, if it shares none in the two trees. */
+    private static final int PART_BYTES = 768;
     /** A long list is taken apart in steps, so that other subscribers do not wait for it. */
     private static final int REMOVALS_PER_CYCLE = 1024;
 
@@ -124,7 +126,8 @@ public final class WatchLists
     {
         return null != list && isFull(list) ? "a list may have " + WatchList.MAX_PATTERNS + " patterns" :
             "the broker allows " + maxBytes + " bytes for all watch lists (perigee.broker.max.watch.memory), " +
-            "which SQL filters use too, and a pattern takes " + PATTERN_BYTES + " bytes plus its length" +
+            "which SQL filters use too, and a pattern takes " + PATTERN_BYTES + " bytes plus its length, " +
+            "and with '*' " + PART_BYTES + " more for each part" +
             (null == user ? "" : "; a user may take as much as it leaves free");
     }
 
@@ -234,6 +237,6 @@ public final class WatchLists
 
     private static int bytesOf(final KeyPattern pattern)
     {
-        return PATTERN_BYTES + pattern.lengthBytes();
+        return PATTERN_BYTES + pattern.lengthBytes() + (pattern.hasStar() ? PART_BYTES * pattern.parts().size() : 0);
     }
 }

@@ -6,17 +6,23 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * An exact key such as {@code fx.EURUSD}, or a prefix that ends at a dot, such as {@code eq.XNAS.>}. A lone {@code >}
- * matches every message. The key of a message is its whole keys field, and is compared byte for byte. Immutable.
+ * matches every message. A {@code *} stands for one part that is not empty, as in {@code fx.*.USD}, or for the rest of
+ * the last part, as in {@code fx.EUR*}. The key of a message is its whole keys field, and is compared byte for byte.
+ * Immutable.
  */
 public class KeyPattern
 {
     /** The longest pattern, in UTF-8 bytes. */
     public static final int MAX_LENGTH_BYTES = 255;
+
+    /** The most parts of a pattern with {@code *}, without a last {@code >}. This bounds the work for a key. */
+    public static final int MAX_STAR_PARTS = 8;
 
     static final byte SEPARATOR = '.';
 
@@ -25,18 +31,21 @@ public class KeyPattern
 
     private final byte[] stem;
     private final boolean isPrefix;
+    private final boolean hasStar;
 
     /** For a subclass that adds the state of its table. */
     protected KeyPattern(final KeyPattern pattern)
     {
         stem = pattern.stem;
         isPrefix = pattern.isPrefix;
+        hasStar = pattern.hasStar;
     }
 
-    private KeyPattern(final byte[] stem, final boolean isPrefix)
+    private KeyPattern(final byte[] stem, final boolean isPrefix, final boolean hasStar)
     {
         this.stem = stem;
         this.isPrefix = isPrefix;
+        this.hasStar = hasStar;
     }
 
     /** Why a text is not a pattern, as a sentence that quotes it; null if it is one. */
@@ -57,12 +66,12 @@ public class KeyPattern
         {
             return "the pattern '" + text + "' may have '>' only at its end, after a dot";
         }
-        if (text.indexOf('*') >= 0)
+        if (!text.equals(new String(bytes, UTF_8)))
         {
-            return "the pattern '" + text + "' has '*', but the only wildcard is '>'";
+            return "the pattern '" + text + "' is not valid Unicode";
         }
 
-        return text.equals(new String(bytes, UTF_8)) ? null : "the pattern '" + text + "' is not valid Unicode";
+        return text.indexOf('*') < 0 ? null : starDefect(text);
     }
 
     /** @throws IllegalArgumentException if the text has a {@link #defect}. */
@@ -75,18 +84,30 @@ public class KeyPattern
         }
         final boolean isPrefix = WILDCARD == text.charAt(text.length() - 1);
 
-        return new KeyPattern(text.substring(0, text.length() - (isPrefix ? 1 : 0)).getBytes(UTF_8), isPrefix);
+        return new KeyPattern(
+            text.substring(0, text.length() - (isPrefix ? 1 : 0)).getBytes(UTF_8), isPrefix, text.indexOf('*') >= 0);
     }
 
     /** Matches exactly these bytes, whatever they are. The array must not change. */
     public static KeyPattern exactly(final byte[] key)
     {
-        return new KeyPattern(key, false);
+        return new KeyPattern(key, false, false);
     }
 
     public final boolean isPrefix()
     {
         return isPrefix;
+    }
+
+    public final boolean hasStar()
+    {
+        return hasStar;
+    }
+
+    /** Whether it matches one key only. */
+    public final boolean isExact()
+    {
+        return !isPrefix && !hasStar;
     }
 
     /** The key, or the prefix with its last dot. The array must not be changed. */
@@ -101,12 +122,10 @@ public class KeyPattern
         return stem.length + (isPrefix ? 1 : 0);
     }
 
-    /** Whether this pattern matches every key that another one matches. */
-    public final boolean covers(final KeyPattern other)
+    /** The parts between the dots of its text, without a last {@code >}. */
+    public final List<String> parts()
     {
-        return isPrefix ?
-            stem.length <= other.stem.length && Arrays.equals(stem, 0, stem.length, other.stem, 0, stem.length) :
-            equals(other);
+        return parts(toString());
     }
 
     @Override
@@ -142,5 +161,29 @@ public class KeyPattern
         }
 
         return isEqual;
+    }
+
+    private static List<String> parts(final String text)
+    {
+        final List<String> parts = List.of(text.split("\\.", -1));
+        return text.endsWith(">") ? parts.subList(0, parts.size() - 1) : parts;
+    }
+
+    private static String starDefect(final String text)
+    {
+        final List<String> parts = parts(text);
+        for (int i = 0; i < parts.size(); i++)
+        {
+            final String part = parts.get(i);
+            final boolean isLast = i == parts.size() - 1 && !text.endsWith(">");
+            if (part.contains("*") && part.indexOf('*') != (isLast ? part.length() - 1 : 0) ||
+                part.startsWith("*") && part.length() > 1)
+            {
+                return "the pattern '" + text + "' may have '*' only as a whole part between dots, or at its end";
+            }
+        }
+
+        return parts.size() <= MAX_STAR_PARTS ? null :
+            "the pattern '" + text + "' has '*' and " + parts.size() + " parts, and the limit is " + MAX_STAR_PARTS;
     }
 }

@@ -5,12 +5,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /**
  * A set of patterns that finds those of a key without allocation. It takes one lookup for the key, and one for each of
  * its dots at which a prefix of the set could end, however many patterns there are. Most lookups without a match end
- * after one byte, and nearly all others touch no pattern. One owner.
+ * after one byte, and nearly all others touch no pattern. Patterns with {@code *} are in a {@link StarTree}. One owner.
  *
  * @param <P> a pattern with the owner's state.
  */
@@ -18,7 +17,6 @@ public final class PatternTable<P extends KeyPattern>
 {
     private static final int MIN_CAPACITY = 4;
     private static final int FREE = 0;
-    private static final int[] NO_PREFIXES = {};
     private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
 
     private final UnsafeBuffer stem = new UnsafeBuffer();
@@ -28,10 +26,13 @@ public final class PatternTable<P extends KeyPattern>
     private KeyPattern[] patterns = new KeyPattern[MIN_CAPACITY];
     /** By slot: a bit for each hash whose search starts there. The length of a search could not be predicted. */
     private byte[] marks = new byte[MIN_CAPACITY];
-    /** By the length of the stem. */
-    private int[] prefixCounts = NO_PREFIXES;
-    /** The lengths that have a count, in rising order. */
-    private int[] prefixLengths = NO_PREFIXES;
+    private final Lengths lengths = new Lengths();
+    /** Of the stems of the prefixes, in rising order. */
+    private int[] prefixLengths = Lengths.NONE;
+    /** Null without such patterns. */
+    private StarTree stars;
+    /** The matches that are in the slots. Those of the tree follow. */
+    private int matchedCount;
     private int[] matchedSlots = new int[1];
     private int size;
     private int exactCount;
@@ -44,18 +45,28 @@ public final class PatternTable<P extends KeyPattern>
 
     public int size()
     {
-        return size;
+        return size + (null == stars ? 0 : stars.size());
     }
 
     /** The equal pattern of this set, or null. */
     public P get(final KeyPattern pattern)
     {
+        if (pattern.hasStar())
+        {
+            return null == stars ? null : cast(stars.get(pattern));
+        }
+
         return at(slotOf(pattern, hash(pattern)));
     }
 
     /** Add a pattern, and return the equal one that it replaces, or null. */
     public P put(final P pattern)
     {
+        if (pattern.hasStar())
+        {
+            return setStar(pattern, pattern);
+        }
+
         final int hash = hash(pattern);
         final int slot = slotOf(pattern, hash);
         final P replaced = at(slot);
@@ -73,6 +84,11 @@ public final class PatternTable<P extends KeyPattern>
     /** Remove and return the equal pattern; null if there is none. */
     public P remove(final KeyPattern pattern)
     {
+        if (pattern.hasStar())
+        {
+            return setStar(pattern, null);
+        }
+
         final int hash = hash(pattern);
         int hole = slotOf(pattern, hash);
         final P removed = at(hole);
@@ -105,7 +121,7 @@ public final class PatternTable<P extends KeyPattern>
     }
 
     /**
-     * Find the patterns that match a key, of which at most {@link KeyPattern#MAX_LENGTH_BYTES} bytes are read.
+     * Find the patterns that match a key.
      *
      * @return their number. They are {@link #matched} until the next match or change.
      */
@@ -121,20 +137,25 @@ public final class PatternTable<P extends KeyPattern>
             }
         }
 
-        return 0 == exactCount || length > KeyPattern.MAX_LENGTH_BYTES ?
-            count : find(key, offset, length, false, count);
+        if (exactCount > 0 && length <= KeyPattern.MAX_LENGTH_BYTES)
+        {
+            count = find(key, offset, length, false, count);
+        }
+        matchedCount = count;
+
+        return null == stars ? count : count + stars.match(key, offset, length);
     }
 
     public P matched(final int index)
     {
-        return at(matchedSlots[index]);
+        return index < matchedCount ? at(matchedSlots[index]) : cast(stars.matched(index - matchedCount));
     }
 
     /** Whether two keys are equal as far as any pattern reads them. False at the very end of their buffer. */
     public boolean areAlike(
         final DirectBuffer keys, final int offset, final int length, final int otherOffset, final int otherLength)
     {
-        final int readLength = exactCount > 0 || 0 == prefixLengths.length ?
+        final int readLength = null != stars ? Integer.MAX_VALUE : exactCount > 0 || 0 == prefixLengths.length ?
             KeyPattern.MAX_LENGTH_BYTES + 1 : prefixLengths[prefixLengths.length - 1];
         final int compared = Math.min(length, readLength);
         boolean isEqual = compared == Math.min(otherLength, readLength) &&
@@ -147,6 +168,13 @@ public final class PatternTable<P extends KeyPattern>
         }
 
         return isEqual;
+    }
+
+    /** The exact pattern of a key, or null. */
+    P exact(final DirectBuffer key, final int offset, final int length)
+    {
+        return length > KeyPattern.MAX_LENGTH_BYTES || 0 == find(key, offset, length, false, 0) ?
+            null : at(matchedSlots[0]);
     }
 
     /** Never {@link #FREE}. */
@@ -236,10 +264,24 @@ public final class PatternTable<P extends KeyPattern>
         return slot;
     }
 
-    @SuppressWarnings("unchecked")
     private P at(final int slot)
     {
-        return (P)patterns[slot];
+        return cast(patterns[slot]);
+    }
+
+    @SuppressWarnings("unchecked")
+    private P cast(final KeyPattern pattern)
+    {
+        return (P)pattern;
+    }
+
+    private P setStar(final KeyPattern pattern, final P value)
+    {
+        final StarTree tree = null == stars ? new StarTree(multiplier) : stars;
+        final P former = cast(tree.set(pattern, value));
+        stars = 0 == tree.size() ? null : tree;
+
+        return former;
     }
 
     private void count(final KeyPattern pattern, final int added)
@@ -247,7 +289,8 @@ public final class PatternTable<P extends KeyPattern>
         size += added;
         if (pattern.isPrefix())
         {
-            countPrefix(pattern.stem().length, added);
+            prefixLengths = lengths.add(pattern.stem().length, added);
+            matchedSlots = Arrays.copyOf(matchedSlots, prefixLengths.length + 1);
         }
         else
         {
@@ -261,21 +304,6 @@ public final class PatternTable<P extends KeyPattern>
         else if (size < hashes.length / 5)
         {
             resize(hashes.length / 2);
-        }
-    }
-
-    private void countPrefix(final int stemLength, final int added)
-    {
-        if (stemLength >= prefixCounts.length)
-        {
-            prefixCounts = Arrays.copyOf(prefixCounts, stemLength + 1);
-        }
-        final boolean isFirst = 0 == prefixCounts[stemLength];
-        prefixCounts[stemLength] += added;
-        if (isFirst || 0 == prefixCounts[stemLength])
-        {
-            prefixLengths = IntStream.range(0, prefixCounts.length).filter((i) -> prefixCounts[i] > 0).toArray();
-            matchedSlots = new int[prefixLengths.length + 1];
         }
     }
 

@@ -3,6 +3,8 @@ package io.perigee.protocol.watch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.function.Predicate;
+
 /**
  * The patterns that a subscriber watches in a topic, in the order of their addition. The changes of a list have rising
  * numbers, and each queue applies them at its own pace: a queue that has reached a number delivers the keys that the
@@ -45,7 +47,7 @@ public final class WatchList<P extends WatchedPattern>
     }
 
     /**
-     * Add a pattern. It takes the number of an older prefix that covers it, so that its keys continue if that is
+     * Add a pattern. It takes the number of an older pattern that covers it, so that its keys continue if that is
      * removed.
      *
      * @return false if the list has it already, and is unchanged.
@@ -115,14 +117,27 @@ public final class WatchList<P extends WatchedPattern>
         return since;
     }
 
+    /** Whether a pattern that passes a test matches a key. Does not allocate. */
+    public boolean anyMatch(final DirectBuffer key, final int offset, final int length, final Predicate<P> test)
+    {
+        int count = table.match(key, offset, length);
+        while (count > 0 && !test.test(table.matched(count - 1)))
+        {
+            count--;
+        }
+
+        return count > 0;
+    }
+
     /** The lowest number among the other patterns that cover a pattern; {@link #NEVER} if none does. */
     public int coveredSince(final KeyPattern pattern)
     {
         int since = NEVER;
+        // No literal part has a star, so only a wider wildcard matches the stars of the text.
         for (int i = table.match(new UnsafeBuffer(pattern.stem()), 0, pattern.stem().length) - 1; i >= 0; i--)
         {
             final P wider = table.matched(i);
-            if (wider.isPrefix() && !wider.equals(pattern))
+            if (!wider.isExact() && !wider.equals(pattern))
             {
                 since = Math.min(since, wider.since);
             }

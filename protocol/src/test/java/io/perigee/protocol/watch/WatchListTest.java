@@ -2,12 +2,16 @@ package io.perigee.protocol.watch;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,9 +33,14 @@ class WatchListTest
         for (int i = 0; i < 3000; i++)
         {
             final String text = text(List.of("a", ".", ">", "*", " ", "株"));
-            assertEquals(text.matches("[^>*]+|([^>*]*\\.)?>"), null == KeyPattern.defect(text), text);
+            assertEquals(
+                text.matches("(([^>*.]*|\\*)\\.)*([^>*.]*\\*?|>)") && !text.isEmpty(),
+                null == KeyPattern.defect(text), text);
         }
 
+        List.of("**", "*x", "a*b", "a*.b", "a*.>", "fx.**", "*>", "*.".repeat(8) + "a")
+            .forEach((text) -> assertNotNull(KeyPattern.defect(text), text));
+        assertNull(KeyPattern.defect("*.".repeat(8) + ">"));
         assertNull(KeyPattern.defect("株".repeat(85)));
         assertNotNull(KeyPattern.defect("株".repeat(85) + "a"));
         assertNotNull(KeyPattern.defect("\uD83D"));
@@ -65,6 +74,65 @@ class WatchListTest
 
         assertEquals(List.copyOf(expected.keySet()),
             Stream.iterate(list.after(null), Objects::nonNull, list::after).map(KeyPattern::toString).toList());
+    }
+
+    @Test
+    void shouldMatchStarsLikeRegularExpressionsWhileItGrowsAndShrinks()
+    {
+        final WatchList<WatchedPattern> list = new WatchList<>();
+        final Map<String, Pattern> expected = new LinkedHashMap<>();
+        final List<String> literals = List.of("a", "ab", "", "株", "EURUSD-forward", "EURUSD");
+        final List<String> parts = List.of("a", "ab", "", "株", "EURUSD-forward", "*", "*", "*");
+        final List<String> ends = List.of("a", "ab", "*", ">", "a*", "EUR*", "EURUSD-f*", "株*");
+        for (int round = 0; round < 4_000; round++)
+        {
+            final String text = dotted(parts) + ends.get(random.nextInt(ends.size()));
+            if (expected.isEmpty() || random.nextInt(10) < (round % 400 < 150 ? 9 : 1))
+            {
+                assertEquals(null == expected.putIfAbsent(text, regexOf(text)),
+                    list.add(new WatchedPattern(KeyPattern.parse(text), 1)));
+            }
+            else
+            {
+                final String removed = List.copyOf(expected.keySet()).get(random.nextInt(expected.size()));
+                expected.remove(removed);
+                assertEquals(removed, list.remove(KeyPattern.parse(removed)).toString());
+                assertNull(list.remove(KeyPattern.parse(removed)));
+            }
+
+            final String key = dotted(literals) + literals.get(random.nextInt(literals.size())) +
+                (0 == round % 50 ? "x".repeat(300) : "");
+            final List<String> matched = new ArrayList<>();
+            list.anyMatch(new UnsafeBuffer(("." + key + ".".repeat(round % 9)).getBytes(UTF_8)), 1,
+                key.getBytes(UTF_8).length, (pattern) -> !matched.add(pattern.toString()));
+            assertEquals(expected.keySet().stream().filter((it) -> expected.get(it).matcher(key).matches()).sorted()
+                .toList(), matched.stream().sorted().toList(), key);
+            assertEquals(expected.size(), list.size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fx.*.USD, fx.EUR.USD, true", "fx.>, fx.*.USD, true", "*.*, fx.E*, true", "fx.E*, fx.EUR*, true",
+        "*.>, fx.*.>, true", "fx.*.USD, fx.EUR.*, false", "fx.*, fx.>, false", "fx.EUR*, fx.*, false",
+        "fx.a.>, fx.*.>, false"})
+    void shouldCoverOnlyPatternsWithFewerKeys(final String wider, final String narrower, final boolean covers)
+    {
+        final WatchList<WatchedPattern> list = new WatchList<>();
+        list.add(new WatchedPattern(KeyPattern.parse(wider), 1));
+
+        assertEquals(covers ? 1 : WatchList.NEVER, list.coveredSince(KeyPattern.parse(narrower)));
+    }
+
+    private static Pattern regexOf(final String pattern)
+    {
+        return Pattern.compile(
+            pattern.replace(".", "[.]").replaceAll("(^|])\\*", "$1[^.]+").replace("*", "[^.]*").replace(">", ".*"));
+    }
+
+    private String dotted(final List<String> parts)
+    {
+        return random.ints(random.nextInt(4), 0, parts.size()).mapToObj((i) -> parts.get(i) + ".")
+            .collect(Collectors.joining());
     }
 
     private static int since(final Map<String, Integer> patterns, final String key)

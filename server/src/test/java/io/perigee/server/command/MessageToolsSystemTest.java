@@ -209,7 +209,7 @@ class MessageToolsSystemTest
 
         assertEquals("1\n2\n3\n", run("sub watched --key fx.> --key b --until end --raw"));
         assertEquals("3\n", run("b\n+b>\n-c\n + fx.>\t\n", "sub watched --conflate --watch-stdin --count 1 --raw"));
-        assertTrue(Commands.runAt(server.nameServer(), "sub", "watched", "--key", "fx.*").err().contains("PG-1050"));
+        assertTrue(Commands.runAt(server.nameServer(), "sub", "watched", "--key", "fx.**").err().contains("PG-1050"));
         Commands.runAt(server.nameServer(), "sub", "watched", "--watch-stdin", "--group", "g").expect(2);
     }
 

@@ -228,7 +228,7 @@ class WatchTest extends ClientFixture implements SubscriptionListener
     void shouldKeepTheListAfterAMalformedPattern()
     {
         subscribe(keys("a"));
-        for (final String pattern : new String[]{null, "", "a>", "a.>.b", "a.*", "\ud800", "x".repeat(256)})
+        for (final String pattern : new String[]{null, "", "a>", "a.>.b", "a.*b", "\ud800", "x".repeat(256)})
         {
             assertCode(ErrorCode.PATTERN_INVALID, () -> keys(pattern));
             assertCode(ErrorCode.PATTERN_INVALID, () -> subscriber.watch(ORDERS, "b", pattern));

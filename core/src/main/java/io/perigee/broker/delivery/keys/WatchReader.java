@@ -27,7 +27,7 @@ import java.util.Arrays;
  */
 public final class WatchReader
 {
-    /** The values of more keys, or of a prefix, are found by a scan. */
+    /** The values of more keys, or of a wildcard, are found by a scan. */
     private static final int MAX_LOOKUPS = 256;
     /** Values and holes that are scanned for one frame. */
     private static final int MAX_EXAMINED = 1024;

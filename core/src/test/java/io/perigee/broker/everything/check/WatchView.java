@@ -5,11 +5,15 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The last values of one reader with a changing watch list. */
 public final class WatchView
 {
+    private static final Map<String, Pattern> REGEXES = new ConcurrentHashMap<>();
+
     private final Checker checker;
     private final String name;
     private final boolean isConflated;
@@ -103,6 +107,7 @@ public final class WatchView
 
     private static boolean matches(final String pattern, final String key)
     {
-        return pattern.endsWith(">") ? key.startsWith(pattern.replace(">", "")) : key.equals(pattern);
+        return REGEXES.computeIfAbsent(pattern, (text) -> Pattern.compile(
+            text.replace(".", "[.]").replace("*", "[^.]*").replace(">", ".*"))).matcher(key).matches();
     }
 }

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /** A {@link Subscriber} of last values at each broker, whose watch list changes between polls and in its handler. */
 final class Watching extends Workload
 {
-    private static final List<String> PREFIXES = List.of(">", "px.>", "px.0.>", "px.1.>", "px.2.>");
+    private static final List<String> PREFIXES =
+        List.of(">", "px.>", "px.0.>", "px.1.>", "px.2.>", "px.*.1*", "*.*.2*", "*.0.*", "px.*.3");
     private static final int SMALL_CREDIT = 256;
 
     private final boolean isConflated;

@@ -23,6 +23,10 @@ import java.util.function.Consumer;
 /**
  * The watch list of a topic. A change counts here at once and gets a number; the broker accepts or refuses it, and each
  * queue then applies it at its own pace. Each session starts with the whole list.
+ * <p>
+ * The broker sends no last value for a key that an older pattern matches. So a removed pattern stays while a newer one
+ * that may share keys with it is incomplete. If no other pattern has all its keys, it is <i>hidden</i>: the client
+ * drops the messages that only it matches. Additions wait until it is gone, as their keys could lack such messages.
  */
 public final class WatchedKeys
 {
@@ -37,8 +41,14 @@ public final class WatchedKeys
     private final ArrayDeque<WatchChange> unsent = new ArrayDeque<>();
     /** For {@link SubscriptionListener#onWatching}, in the order of the calls. */
     private final Set<Entry> awaited = new LinkedHashSet<>();
-    /** Removed patterns that stay until a newer prefix has taken their keys over in all queues. */
+    /** Removed patterns that stay until a newer one has taken their keys over in all queues. */
     private final Set<Entry> replaced = new LinkedHashSet<>();
+    /** The additions that wait for the hidden patterns. */
+    private final Set<KeyPattern> postponed = new LinkedHashSet<>();
+    private int hiddenCount;
+    /** Of the last changes that have added a pattern with any wildcard, and one with a star. */
+    private int wildcardNumber;
+    private int starNumber;
     /** 0 without a session. */
     private int listId;
     private Consumer<QueueSubscription> additionHandler;
@@ -70,7 +80,8 @@ public final class WatchedKeys
 
     public void watch(final String... texts)
     {
-        final Set<KeyPattern> patterns = KeyPatterns.parseAdded(texts, list.size(), (it) -> null != list.get(it));
+        final Set<KeyPattern> patterns = KeyPatterns.parseAdded(
+            texts, list.size() + postponed.size(), (it) -> null != list.get(it) || postponed.contains(it));
         if (number > MAX_CHANGES || unsentCount > MAX_UNSENT_PATTERNS)
         {
             throw new PerigeeException(ErrorCode.TOO_MANY_PATTERNS, number > MAX_CHANGES ?
@@ -78,29 +89,25 @@ public final class WatchedKeys
                 MAX_UNSENT_PATTERNS + " changed patterns wait to be sent: poll the subscriber");
         }
 
-        for (final KeyPattern pattern : patterns)
-        {
-            final Entry known = list.get(pattern);
-            replaced.remove(known);
-            awaited.add(null == known ? add(pattern) : known);
-        }
+        patterns.forEach(this::watch);
         onProgress();
     }
 
     public void unwatch(final String... texts)
     {
-        boolean hasPrefix = false;
+        boolean hasWildcard = false;
         for (final KeyPattern pattern : KeyPatterns.parse(texts))
         {
             final Entry entry = list.get(pattern);
+            postponed.remove(pattern);
             if (null != entry)
             {
-                hasPrefix |= entry.isPrefix();
+                hasWildcard |= !entry.isExact();
                 awaited.remove(entry);
                 removeUnlessNeeded(entry);
             }
         }
-        if (hasPrefix)
+        if (hasWildcard)
         {
             removeReplaced();
         }
@@ -183,7 +190,7 @@ public final class WatchedKeys
         refusedNumber = changeNumber;
         Collections.reverse(refused);
         refused.forEach(list::remove);
-        refused.forEach(replaced::remove);
+        refused.forEach(this::forget);
         // These have the number of a prefix that the broker never had.
         inheriting.forEach(this::remove);
         inheriting.stream().filter(awaited::remove).forEach((entry) -> awaited.add(add(entry)));
@@ -225,7 +232,10 @@ public final class WatchedKeys
 
     int since(final RecordView message)
     {
-        return list.since(message.buffer(), message.keysOffset(), message.keysLength());
+        final boolean isHidden = hiddenCount > 0 &&
+            !list.anyMatch(message.buffer(), message.keysOffset(), message.keysLength(), (entry) -> !entry.isHidden);
+
+        return isHidden ? WatchList.NEVER : list.since(message.buffer(), message.keysOffset(), message.keysLength());
     }
 
     boolean areAdditionsSent()
@@ -262,11 +272,32 @@ public final class WatchedKeys
         return topic.isDescribed();
     }
 
+    private void watch(final KeyPattern pattern)
+    {
+        final Entry known = list.get(pattern);
+        if (hiddenCount > 0 && (null == known || replaced.contains(known)))
+        {
+            postponed.add(pattern);
+            return;
+        }
+        replaced.remove(known);
+        awaited.add(null == known ? add(pattern) : known);
+    }
+
+    /** Without a star, two patterns share keys only if one covers the other. */
+    private boolean mayShareAddedKeys(final Entry entry)
+    {
+        final int added = Math.min(entry.hasStar() ? wildcardNumber : starNumber, expectedNumber());
+        return topic.readsLastValues() && !entry.isExact() && added > entry.since() && !isComplete(added);
+    }
+
     private Entry add(final KeyPattern pattern)
     {
         begin(WatchAction.ADD);
         final Entry entry = new Entry(pattern, number);
         list.add(entry);
+        wildcardNumber = pattern.isExact() ? wildcardNumber : number;
+        starNumber = pattern.hasStar() ? number : starNumber;
         send(entry);
         // No queue is pulled while an addition is unsent, so the first pattern of a change stands for all.
         if (sendsChanges() && lastAddition != unsent.getLast())
@@ -281,8 +312,14 @@ public final class WatchedKeys
     {
         begin(WatchAction.REMOVE);
         list.remove(entry);
-        replaced.remove(entry);
+        forget(entry);
         send(entry);
+    }
+
+    private void forget(final Entry entry)
+    {
+        replaced.remove(entry);
+        hiddenCount -= entry.isHidden ? 1 : 0;
     }
 
     private void removeUnlessNeeded(final Entry entry)
@@ -292,13 +329,19 @@ public final class WatchedKeys
         {
             replaced.add(entry);
         }
+        else if (mayShareAddedKeys(entry))
+        {
+            replaced.add(entry);
+            hiddenCount += entry.isHidden ? 0 : 1;
+            entry.isHidden = true;
+        }
         else
         {
             remove(entry);
         }
     }
 
-    /** A replaced prefix may be the only reason for which another pattern stays. */
+    /** A replaced pattern may be the only reason for which another pattern stays. */
     private void removeReplaced()
     {
         int count = 0;
@@ -306,6 +349,11 @@ public final class WatchedKeys
         {
             count = replaced.size();
             List.copyOf(replaced).forEach(this::removeUnlessNeeded);
+        }
+        if (0 == hiddenCount && !postponed.isEmpty())
+        {
+            postponed.forEach(this::watch);
+            postponed.clear();
         }
     }
 
@@ -347,6 +395,7 @@ public final class WatchedKeys
     {
         /** Of the change that has added it. */
         private final int number;
+        private boolean isHidden;
 
         Entry(final KeyPattern pattern, final int number)
         {
