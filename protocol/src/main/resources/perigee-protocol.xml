@@ -414,12 +414,12 @@
   <sbe:message name="MessageQuery" id="29" description="Searches for messages">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kind 4, and the first due time for kind 8"/>
+    <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kinds 4 and 10, and the first due time for kind 8"/>
     <field name="endTimestampMs" id="4" type="int64" description="Stored at this time or earlier; for kinds 1 and 2"/>
-    <field name="position" id="5" type="int64" description="Log position for kind 3; for kind 4 the microseconds after its time, 0 to 999; queue offset for kinds 5 and 9; for kind 8 the first log position among the messages of the first due time"/>
-    <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset, 6 last value of a key, 7 list of last values, 8 list of delayed messages, 9 last values from an offset of a queue on, also of removed queues"/>
+    <field name="position" id="5" type="int64" description="Log position for kind 3; for kinds 4 and 10 the microseconds after the time, 0 to 999; queue offset for kinds 5, 9 and 11; for kind 8 the first log position among the messages of the first due time"/>
+    <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset, 6 last value of a key, 7 list of last values, 8 list of delayed messages, 9 last values from an offset of a queue on, also of removed queues, 10 bound of a period at a time, 11 the same at a queue offset, where the highest number is the end of the queue"/>
     <field name="topicId" id="7" type="int32" description="Not for kind 3"/>
-    <field name="queueId" id="8" type="int32" description="For kinds 4, 5 and 9"/>
+    <field name="queueId" id="8" type="int32" description="For kinds 4, 5, 9, 10 and 11; for the last two, -1 stands for all queues"/>
     <field name="maxCount" id="9" type="int32" description="Messages wanted, at most 64; 0 stands for 32"/>
     <data name="key" id="10" type="text" description="For kinds 1, 2 and 6; for 7 and 8 a part of the key, of at most 64 bytes"/>
   </sbe:message>
@@ -440,13 +440,14 @@
     <field name="requestSequence" id="3" type="int64"/>
     <field name="status" id="4" type="int32"/>
     <field name="remaining" id="5" type="int32" description="Messages in further frames to this request"/>
-    <field name="cut" id="6" type="int32" description="1: older messages were not searched"/>
+    <field name="cut" id="6" type="int32" description="1: older messages were not searched; for kinds 10 and 11, retention may have removed messages after the bound"/>
     <field name="backlogBytes" id="13" type="int64" description="For kind 5: length of the message and all after it; an estimate if they are more than 256. For kind 3: length of the payload"/>
-    <field name="ageMs" id="14" type="int64" description="For kind 5: time since the message was stored"/>
+    <field name="ageMs" id="14" type="int64" description="For kind 5: time since the message was stored. For kinds 10 and 11: 0 if no further message can precede the bound, otherwise the time after which to search again"/>
+    <field name="lastPosition" id="15" type="int64" description="For kinds 10 and 11: log position of the last message before the bound; -1 for none"/>
     <group name="messages" id="7" dimensionType="groupSizeEncoding">
-      <field name="position" id="8" type="int64" description="Log position; -1 for kinds 4 and 5 if there is no such message"/>
+      <field name="position" id="8" type="int64" description="Log position; -1 for kinds 4 and 5 if there is no such message; for kinds 10 and 11 no message after the bound precedes it"/>
       <field name="queueOffset" id="9" type="int64" description="Without a message: the end of the queue"/>
-      <field name="storeTimestampUs" id="10" type="int64" description="-1 without a message"/>
+      <field name="storeTimestampUs" id="10" type="int64" description="-1 without a message; for kinds 10 and 11 that of the first record of the log"/>
       <field name="topicId" id="11" type="int32"/>
       <field name="queueId" id="12" type="int32"/>
     </group>
@@ -666,9 +667,12 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64" description="The session must have no open pull"/>
     <field name="logId" id="4" type="int64" description="Of the bookmark"/>
-    <field name="term" id="5" type="int64" description="Of the record at the position; 0 to start with that record, which is the first of a segment"/>
+    <field name="term" id="5" type="int64" description="Of the record at the position; 0 to start with that record, which is the first of a segment; -1 to start at a position that a search for a bound has found"/>
     <field name="position" id="6" type="int64" description="The messages after it are wanted; -1 earliest, -2 latest"/>
     <field name="creditLimitBytes" id="7" type="int64" description="As in Pull"/>
+    <field name="endLogId" id="10" type="int64" description="Of the bookmark at which the pull ends with OK; 0 for none"/>
+    <field name="endTerm" id="11" type="int64" description="Of that bookmark"/>
+    <field name="endPosition" id="12" type="int64" description="Of that bookmark"/>
     <group name="topics" id="8" dimensionType="groupSizeEncoding">
       <field name="topicId" id="9" type="int32"/>
     </group>

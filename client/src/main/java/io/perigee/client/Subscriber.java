@@ -55,6 +55,36 @@ public interface Subscriber extends AutoCloseable
     }
 
     /**
+     * Whether all messages before the {@linkplain Subscription#untilTime end of the subscription} were handed out. A
+     * member of a group considers the queues that it reads. Further polls deliver nothing.
+     *
+     * @return false if the subscription has no end.
+     */
+    default boolean isAtEnd()
+    {
+        return false;
+    }
+
+    /**
+     * The same for one queue, which is true also while another member of the group reads it.
+     */
+    default boolean isAtEnd(final int topicId, final int queueId)
+    {
+        return isAtEnd();
+    }
+
+    /**
+     * The time until the next message of a {@linkplain Subscription#speed paced} subscription is due. A thread that
+     * sleeps must wake early, because a sleep lasts at least 50 microseconds too long, and must poll each second.
+     *
+     * @return 0 if no message waits for its time.
+     */
+    default long dueInNs()
+    {
+        return 0;
+    }
+
+    /**
      * Add key patterns to a topic's {@linkplain Subscription#keys watch list}, the filter that selects messages by
      * their keys. If the subscription starts with the newest stored message of each key, the handler gets that message
      * for each newly matching key and then its later messages; other keys are not delivered again. The next poll sends

@@ -7,24 +7,30 @@ import io.perigee.client.internal.shared.NameChecks;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
 import io.perigee.client.internal.shared.WindowMapper;
+import io.perigee.client.internal.shared.Pace;
+import io.perigee.client.internal.shared.Period;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Selects the messages of a {@link Subscriber}: topics, and for each of them queues, filters and a start. Methods
- * that follow a {@link #topic(String)} apply to that topic.
+ * that follow a {@link #topic(String)} apply to that topic. A subscription with an end reads a <i>period</i>.
  * <pre>{@code
  * new Subscription().topic("orders").queue(0).fromEarliest()
  * new Subscription().group("billing").topic("orders").tags("new", "changed").topic("refunds").fromLatest()
+ * new Subscription().topic("ticks").topic("orders").inLogOrder().fromTime(open).untilTime(open.plusSeconds(60))
  * }</pre>
  */
 public final class Subscription implements Cloneable
@@ -51,6 +57,9 @@ public final class Subscription implements Cloneable
     private Function<String, HeldKeys> heldKeys;
     private boolean isInLogOrder;
     private Bookmark bookmark;
+    private Period period = Period.OPEN;
+    /** Null for no pauses. */
+    private Supplier<Pace> pace;
     private WindowMapper windowMapper;
     private int creditBytes;
     private SubscriptionListener listener = SubscriptionListener.NONE;
@@ -146,11 +155,7 @@ public final class Subscription implements Cloneable
      */
     public Subscription fromOffset(final long queueOffset)
     {
-        if (queueOffset < 0)
-        {
-            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "offset " + queueOffset + " is negative");
-        }
-        last().startAt(queueOffset, null);
+        last().startAt(checkOffset(queueOffset), null);
         return this;
     }
 
@@ -162,8 +167,117 @@ public final class Subscription implements Cloneable
      */
     public Subscription fromTime(final long timestampMs)
     {
-        last().startAt(TopicFilter.BY_TIME, () -> timestampMs);
+        return fromTime(Instant.ofEpochMilli(timestampMs));
+    }
+
+    /**
+     * Start at the first message that was stored at a time or later, unless the group has committed an offset. A group
+     * starts at the whole millisecond. In log order, and with an end, the time also applies to the topics that have no
+     * start of their own.
+     * <p>
+     * If retention may have removed such messages, a subscriber in log order or with an end stops with
+     * PERIOD_INCOMPLETE. Any other one reports that to {@link SubscriptionListener#onOffsetMoved}.
+     *
+     * @return this.
+     */
+    public Subscription fromTime(final Instant time)
+    {
+        last().startAtTime(Period.nanos(time));
         return this;
+    }
+
+    /**
+     * End before the first message that was stored at a time or later, in all topics. The subscriber waits for a time
+     * in the future.
+     *
+     * @return this.
+     * @see Subscriber#isAtEnd()
+     */
+    public Subscription untilTime(final Instant time)
+    {
+        period = new Period(Period.End.TIME, Period.nanos(time), null);
+        return this;
+    }
+
+    /**
+     * End after the messages that are stored when the subscriber first connects, in all topics. A topic that starts
+     * {@linkplain #fromLastValues() with its last values} ends after them.
+     *
+     * @return this.
+     */
+    public Subscription untilLatest()
+    {
+        period = new Period(Period.End.LATEST, 0, null);
+        return this;
+    }
+
+    /**
+     * End before this offset in each selected queue of the topic that was named last. The subscriber waits for a queue
+     * that is shorter. Each other topic needs such an end too.
+     *
+     * @param queueOffset 0 or more.
+     * @return this.
+     */
+    public Subscription untilOffset(final long queueOffset)
+    {
+        last().endOffset(checkOffset(queueOffset));
+        period = new Period(Period.End.OFFSET, 0, null);
+        return this;
+    }
+
+    /**
+     * Read {@linkplain #inLogOrder() in log order}, and end after the message of a bookmark.
+     *
+     * @param end from {@link Subscriber#bookmark()} of any subscriber at this broker.
+     * @return this.
+     */
+    public Subscription until(final Bookmark end)
+    {
+        period = new Period(Period.End.BOOKMARK, 0, Objects.requireNonNull(end, "the bookmark is null"));
+        return inLogOrder();
+    }
+
+    /**
+     * Read {@linkplain #inLogOrder() in log order}, and deliver the messages with the spacing of their store times. The
+     * first one is due at once. A poll hands out only messages that are due; see {@link Subscriber#dueInNs()}.
+     *
+     * @param factor 1 for the stored spacing, 10 for a tenth of it, or infinity for no pauses.
+     * @return this.
+     */
+    public Subscription speed(final double factor)
+    {
+        if (Double.isNaN(factor) || factor <= 0)
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the speed is more than 0, not " + factor);
+        }
+
+        return pace(() -> new Pace(factor));
+    }
+
+    /**
+     * The same with a pace that subscribers can share.
+     *
+     * @return this.
+     */
+    @Internal
+    public Subscription pace(final Supplier<Pace> ofSubscriber)
+    {
+        pace = ofSubscriber;
+        return inLogOrder();
+    }
+
+    /** Null if the messages are delivered without pauses. */
+    @Internal
+    public Supplier<Pace> pace()
+    {
+        return pace;
+    }
+
+    /** The end of the subscription. */
+    @Internal
+    public Period period()
+    {
+        return period;
     }
 
     /**
@@ -172,8 +286,9 @@ public final class Subscription implements Cloneable
      * message: if it cannot continue without a gap, every further poll throws a {@link PerigeeException}.
      * <p>
      * It starts once all topics exist: {@linkplain #from(Bookmark) at a bookmark}, at the end of the log if any topic
-     * has {@link #fromLatest()}, and otherwise at its start. Queues and tags can be selected; groups, other filters and
-     * other starts are refused. Topics at several brokers need {@link #broker(String)}.
+     * has {@link #fromLatest()}, and otherwise at the start of each topic. Queues, tags and a fixed watch list can be
+     * selected; groups, SQL filters and last values are refused. Topics at several brokers need
+     * {@link #broker(String)}.
      *
      * @return this.
      */
@@ -264,7 +379,7 @@ public final class Subscription implements Cloneable
     /**
      * Read only messages whose key matches one of these patterns; the broker does the filtering. The patterns form the
      * topic's watch list, which {@link Subscriber#watch} can extend later unless the subscriber belongs to a consumer
-     * group. A message must also pass any tag or SQL filter.
+     * group or reads in log order. A message must also pass any tag or SQL filter.
      *
      * @param patterns to add, or none for an empty list. Each is a whole key such as {@code fx.EURUSD}, a prefix that
      *                 ends at a dot such as {@code eq.XNAS.>}, or {@code >} for all messages. A {@code *} stands for
@@ -694,6 +809,13 @@ public final class Subscription implements Cloneable
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "commitsDelivered needs a group");
         }
+        if (isInLogOrder || period.hasEnd())
+        {
+            topics.stream().filter((topic) -> topic.hasOwnStart() && TopicFilter.BY_TIME == topic.startOffset())
+                .min(Comparator.comparingLong(TopicFilter::startNs))
+                .ifPresent((timed) -> topics.forEach((topic) -> topic.followStart(timed)));
+        }
+        period.check(topics, bookmark);
     }
 
     /** Create a shallow copy of this subscription, which shares the topic filters with the original. */
@@ -708,6 +830,16 @@ public final class Subscription implements Cloneable
         {
             throw new IllegalStateException(ex);
         }
+    }
+
+    private static long checkOffset(final long queueOffset)
+    {
+        if (queueOffset < 0)
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "offset " + queueOffset + " is negative");
+        }
+
+        return queueOffset;
     }
 
     private TopicFilter last()

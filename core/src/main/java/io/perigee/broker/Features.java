@@ -80,7 +80,7 @@ final class Features
         timerLoader = new TimerLoader(ctx, log, tables.timers);
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES), tables.topics,
             (topicId, fromMs, position) -> new WaitingTimers(tables.timers, timerLoader, topicId, fromMs, position),
-            ctx.signals());
+            writer, ctx.signals());
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups = new GroupCoordinator(
             ctx, writer, tables.groups, tables::waiting, tables.placements::hasLostBroker, uncommitted, log.logId());

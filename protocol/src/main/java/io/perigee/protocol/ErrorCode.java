@@ -48,6 +48,9 @@ public enum ErrorCode
     /** An object that belongs to one thread is used by two. */
     CONCURRENT_USE(15, "two threads use one publisher or subscriber at the same time",
         "Open one for each thread, or pass the work to the thread that polls it."),
+    /** Retention, damage or a loss has taken replies that a requester had not read. */
+    REPLY_MISSED(16, "a further reply to the request may be lost",
+        "Ask the responder for the state of the request. To prevent it, poll the requester regularly."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",
@@ -380,6 +383,9 @@ public enum ErrorCode
         "Open one for each broker, and name it with Subscription.broker, admin(name) or --broker."),
     /** The policy, or the permission of a topic, has given or taken the right. The next session reports a denial. */
     READ_RIGHT_CHANGED(2117, "the right to read the topic has changed", "Connect again."),
+    /** Retention, a restore or a promotion has taken messages between the start and the end of a subscription. */
+    PERIOD_INCOMPLETE(2118, "the broker may lack messages of the period",
+        "Start later, or read the period from a backup or an archive. To prevent it, keep the log for longer."),
     /** A reader does not skip a damaged message unless its program has asked for that. */
     WAITS_AT_DAMAGE(2120, "a queue waits at a damaged message",
         "Restore the named file from a backup. To give the message up, run 'perigee groups skip'."),

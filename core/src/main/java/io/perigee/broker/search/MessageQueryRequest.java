@@ -1,5 +1,6 @@
 package io.perigee.broker.search;
 
+import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
@@ -8,6 +9,7 @@ import io.perigee.broker.session.Rights;
 import io.perigee.broker.timer.WaitingTimers;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -32,6 +34,7 @@ final class MessageQueryRequest extends Request
     private final SearchRequestPool searches;
     private final TopicTable topics;
     private final WaitingTimers.Source timers;
+    private final RecordWriter writer;
     private final MessageQueryReplyEncoder reply = new MessageQueryReplyEncoder();
     /** Null if no further search may be open. */
     private SearchRequest search;
@@ -40,12 +43,17 @@ final class MessageQueryRequest extends Request
     private int sentRows;
     private int sentLength;
 
-    MessageQueryRequest(final SearchRequestPool searches, final TopicTable topics, final WaitingTimers.Source timers)
+    MessageQueryRequest(
+        final SearchRequestPool searches,
+        final TopicTable topics,
+        final WaitingTimers.Source timers,
+        final RecordWriter writer)
     {
         super(MessageQueryDecoder.TEMPLATE_ID);
         this.searches = searches;
         this.topics = topics;
         this.timers = timers;
+        this.writer = writer;
     }
 
     @Override
@@ -92,6 +100,9 @@ final class MessageQueryRequest extends Request
     {
         if (!findsRecords)
         {
+            search.appendPosition = writer.appendPosition();
+            search.nextStoreTimestampUs = server.writesLog() ?
+                writer.storeTimestampUs() : writer.appender().lastStoreTimestampMs() * RecordTimes.US_PER_MS;
             return true;
         }
 
@@ -138,7 +149,7 @@ final class MessageQueryRequest extends Request
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
         reply.wrapAndApplyHeader(buffer, 0, header)
-            .status(status).remaining(0).cut(0).backlogBytes(0).ageMs(0).messagesCount(0);
+            .status(status).remaining(0).cut(0).backlogBytes(0).ageMs(0).lastPosition(0).messagesCount(0);
 
         return reply.encodedLength();
     }
@@ -215,6 +226,7 @@ final class MessageQueryRequest extends Request
             .cut(search.isCut ? 1 : 0)
             .backlogBytes(search.backlogBytes)
             .ageMs(search.ageMs)
+            .lastPosition(search.lastPosition)
             .messagesCount(rows);
         for (int row = first; row < first + rows; row++)
         {

@@ -27,6 +27,12 @@ public final class SearchRequest
     public static final int KIND_TIME = 4;
     /** The first message of a queue at or after a queue offset, and how much follows from there. */
     public static final int KIND_BACKLOG = 5;
+    /** The {@linkplain BoundSearch bound} of a period at a time. */
+    public static final int KIND_TIME_BOUND = 10;
+    /** The same at a queue offset. */
+    public static final int KIND_OFFSET_BOUND = 11;
+    /** As the queue of a bound. */
+    public static final int ALL_QUEUES = -1;
     /** As many messages as are wanted if nothing is said. */
     public static final int COUNT_DEFAULT = 32;
 
@@ -53,13 +59,18 @@ public final class SearchRequest
     public long endTimestampMs;
     /** Log position, or queue offset. */
     public long position;
+    /** The end of the log when the sequencer met the search, and the earliest store time of later records. */
+    long appendPosition;
+    long nextStoreTimestampUs;
 
     public int status;
     public boolean isCut;
     /** Length of the messages from the found one to the end of its queue; by position, of its payload. */
     public long backlogBytes;
-    /** Time since the found message was stored. */
+    /** Time since the found message was stored; for a bound, the time until it may be final. */
     public long ageMs;
+    /** Of the last message before a bound. */
+    long lastPosition;
     public int rowCount;
     /** Null for the kinds that find locations. */
     FoundRecords records;
@@ -72,6 +83,11 @@ public final class SearchRequest
     private final int[] queueIds = new int[KeyLookup.MAX_COUNT];
 
     private volatile State state = State.FREE;
+
+    boolean isBound()
+    {
+        return KIND_TIME_BOUND == kind || KIND_OFFSET_BOUND == kind;
+    }
 
     State state()
     {
@@ -99,6 +115,7 @@ public final class SearchRequest
         isCut = false;
         backlogBytes = 0;
         ageMs = 0;
+        lastPosition = 0;
         rowCount = 0;
     }
 

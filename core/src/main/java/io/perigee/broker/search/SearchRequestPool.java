@@ -1,5 +1,6 @@
 package io.perigee.broker.search;
 
+import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.session.Session;
@@ -24,14 +25,20 @@ public final class SearchRequestPool implements Feature
     private final SearchRequest[] searches;
     private final TopicTable topics;
     private final WaitingTimers.Source timers;
+    private final RecordWriter writer;
     private final Signals signals;
 
     public SearchRequestPool(
-        final int capacity, final TopicTable topics, final WaitingTimers.Source timers, final Signals signals)
+        final int capacity,
+        final TopicTable topics,
+        final WaitingTimers.Source timers,
+        final RecordWriter writer,
+        final Signals signals)
     {
         this.signals = signals;
         this.topics = topics;
         this.timers = timers;
+        this.writer = writer;
         forHousekeeping = new OneToOneConcurrentArrayQueue<>(capacity);
         forDelivery = new OneToOneConcurrentArrayQueue<>(capacity);
         searches = new SearchRequest[capacity];
@@ -44,7 +51,7 @@ public final class SearchRequestPool implements Feature
     @Override
     public void addRequests(final RequestTable requests)
     {
-        requests.add(() -> new MessageQueryRequest(this, topics, timers));
+        requests.add(() -> new MessageQueryRequest(this, topics, timers, writer));
     }
 
     /**

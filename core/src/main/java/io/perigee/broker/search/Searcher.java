@@ -17,6 +17,7 @@ import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.MessageCursor;
+import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -44,6 +45,8 @@ public final class Searcher implements Duty
     private static final long CATCH_UP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** How long a search waits for the index to catch up. */
     static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** How long the search for a bound waits for the messages that were appended before it. */
+    private static final long MAX_DISPATCH_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /**
      * Slices of new records that the index takes in one cycle. Other duties may wait for the disk in each cycle, and
      * records that have left the tail window meanwhile must be read from the disk.
@@ -71,6 +74,8 @@ public final class Searcher implements Duty
     private final EpochClock epochClock;
     private final ReplicaState replica;
     private final TimeSearch byTime = new TimeSearch();
+    private final BoundSearch bound = new BoundSearch();
+    private final CommitLog commitLog;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private SearchRequest search;
     private boolean isLookingUp;
@@ -98,6 +103,7 @@ public final class Searcher implements Duty
         this.index = index;
         this.offeredPosition = offeredPosition;
         this.lookup = index.newLookup();
+        this.commitLog = commitLog;
         this.log = commitLog.newReader();
         this.reader = new MessageReader(log);
         this.repairing = new RepairingReader(commitLog, log);
@@ -165,7 +171,7 @@ public final class Searcher implements Duty
      */
     private int follow(final long nowNs)
     {
-        final boolean isWaiting = null != search && !isLookingUp && null == search.delayed;
+        final boolean isWaiting = null != search && !isLookingUp && null == search.delayed && !search.isBound();
         final boolean isPressed = log.isPressed(index.indexedPosition(), offeredPosition.getAsLong());
         if (nowNs - nextFollowNs < 0 && !isWaiting && !isPressed || nowNs - fullUntilNs < 0)
         {
@@ -219,7 +225,8 @@ public final class Searcher implements Duty
     private void begin(final long nowNs)
     {
         isLookingUp = false;
-        targetPosition = dispatch.get();
+        targetPosition = !search.isBound() ? dispatch.get() :
+            BoundSearch.isPast(search) ? search.appendPosition : commit.get();
         deadlineNs = nowNs + MAX_WAIT_NS;
         final ConsumeQueue queue = queue();
         if (null != queue)
@@ -230,7 +237,9 @@ public final class Searcher implements Duty
 
     private void beginIn(final ConsumeQueue queue, final long minOffset)
     {
-        final long first = Math.max(minOffset, SearchRequest.KIND_BACKLOG == search.kind ? search.position : 0);
+        final boolean isByOffset =
+            SearchRequest.KIND_BACKLOG == search.kind || SearchRequest.KIND_OFFSET_BOUND == search.kind;
+        final long first = Math.max(minOffset, isByOffset ? search.position : 0);
         high = queue.maxOffset();
         low = Math.min(high, Math.max(first, queue.minOffset()));
         byTime.begin(low, high, search.beginTimestampMs, epochClock.time());
@@ -251,6 +260,8 @@ public final class Searcher implements Duty
             case SearchRequest.KIND_KEY, SearchRequest.KIND_UNIQUE_ID -> isFoundByKey(nowNs);
             case SearchRequest.KIND_POSITION -> isFoundByPosition(nowNs);
             case SearchRequest.KIND_TIME, SearchRequest.KIND_BACKLOG -> isFoundIn(queue(), nowNs);
+            case SearchRequest.KIND_TIME_BOUND, SearchRequest.KIND_OFFSET_BOUND ->
+                isLookingUp ? isBoundFound(nowNs) : beginBound(nowNs);
             case RecordSearch.DELAYED -> areDelayedListed(nowNs);
             default -> answer(ErrorCode.REQUEST_INVALID);
         };
@@ -277,7 +288,8 @@ public final class Searcher implements Duty
         }
 
         final Rights rights = search.session.user.rights();
-        final boolean isPlace = SearchRequest.KIND_TIME == search.kind || SearchRequest.KIND_BACKLOG == search.kind;
+        final boolean isPlace =
+            SearchRequest.KIND_TIME == search.kind || SearchRequest.KIND_BACKLOG == search.kind || search.isBound();
         if (isPlace ? rights.maySeeTopic(topic) : rights.mayReadAll(topic))
         {
             return false;
@@ -363,6 +375,12 @@ public final class Searcher implements Duty
 
     private boolean isFoundByTime(final ConsumeQueue queue, final long nowNs)
     {
+        return probe(queue, nowNs) || byTime.isDone() && isFoundAt(queue, byTime.queueOffset(), nowNs);
+    }
+
+    /** Advance the search by time. Returns true if it is answered, because a message cannot be read. */
+    private boolean probe(final ConsumeQueue queue, final long nowNs)
+    {
         for (int i = 0; i < PROBES_PER_SLICE && !byTime.isDone(); i++)
         {
             if (!read(queue, byTime.probeOffset()))
@@ -373,7 +391,57 @@ public final class Searcher implements Duty
             byTime.onProbe(Math.floorDiv(reader.message().storeTimestampUs() - search.position, US_PER_MS));
         }
 
-        return byTime.isDone() && isFoundAt(queue, byTime.queueOffset(), nowNs);
+        return false;
+    }
+
+    private boolean beginBound(final long nowNs)
+    {
+        final Topic topic = topics.byId(search.topicId);
+        if (null == topic || SearchRequest.ALL_QUEUES != search.queueId && null == queue())
+        {
+            return answer(null == topic ? ErrorCode.TOPIC_NOT_FOUND : ErrorCode.QUEUE_NOT_FOUND);
+        }
+
+        final long endPosition = dispatch.get();
+        if (endPosition >= targetPosition || nowNs - (deadlineNs - MAX_WAIT_NS) >= MAX_DISPATCH_WAIT_NS)
+        {
+            isLookingUp = true;
+            targetPosition = commitLog.minPosition();
+            final boolean isKnown = targetPosition > 0 && targetPosition < endPosition &&
+                (reader.verifiedAt(targetPosition, 0) > 0 || reader.isRecordValid());
+            bound.begin(search, topic, targetPosition, endPosition,
+                isKnown ? reader.message().storeTimestampUs() : Long.MAX_VALUE);
+            beginIn(bound.queue(), 0);
+        }
+
+        return false;
+    }
+
+    private boolean isBoundFound(final long nowNs)
+    {
+        final ConsumeQueue queue = bound.queue();
+        final boolean isByTime = SearchRequest.KIND_TIME_BOUND == search.kind;
+        if (isByTime && !byTime.isDone())
+        {
+            return probe(queue, nowNs);
+        }
+
+        // While retention runs, the first record of the log says nothing about the removed messages of a queue.
+        final boolean isTrimmed =
+            targetPosition == commitLog.minPosition() && (0 == targetPosition || queue.isCompleteFrom(targetPosition));
+        if (isByTime && low > 0 && byTime.queueOffset() == low && !isTrimmed ||
+            !bound.tryAdd(isByTime ? byTime.queueOffset() : low, high))
+        {
+            return answer(ErrorCode.INDEX_NOT_READY);
+        }
+        if (null != bound.queue())
+        {
+            beginIn(bound.queue(), 0);
+            return false;
+        }
+        bound.end();
+
+        return answer(ErrorCode.OK);
     }
 
     /** Add the lengths up, or estimate them from evenly spaced messages. */
@@ -448,7 +516,7 @@ public final class Searcher implements Duty
             final boolean isAwaited = SearchRequest.KIND_BACKLOG == search.kind && replica.awaitsRepair;
             return nowNs - deadlineNs >= 0 && answer(isAwaited ? ErrorCode.RECORD_AWAITED : ErrorCode.INDEX_NOT_READY);
         }
-        return SearchRequest.KIND_TIME == search.kind ? passLost(queueOffset) : answer(ErrorCode.CORRUPT);
+        return SearchRequest.KIND_BACKLOG == search.kind ? answer(ErrorCode.CORRUPT) : passLost(queueOffset);
     }
 
     /** A lost message decides no search by time. Its offset can be the result, and its reader then gets the report. */

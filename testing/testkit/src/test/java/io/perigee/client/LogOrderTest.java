@@ -277,7 +277,7 @@ class LogOrderTest extends SubscriberFixture
         final Subscription tooMany = both();
         IntStream.range(1, FilterLimits.MAX_LOG_ORDER_TOPICS).forEach((i) -> tooMany.topic("t" + i));
         for (final Subscription refused : List.of(both().group("g"), both().conflate(), both().sql("a = 1"),
-            both().fromOffset(1), both().fromTime(1), both().returnsCredit(true), tooMany))
+            both().returnsCredit(true), tooMany))
         {
             assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscribe(refused));
         }

@@ -2,6 +2,7 @@ package io.perigee.client.internal.shared;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterLimits;
 import io.perigee.protocol.watch.KeyPattern;
@@ -14,8 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +45,12 @@ public final class TopicFilter
     private BooleanSupplier isRefusedAlone = () -> false;
     private long startOffset = EARLIEST;
     private LongSupplier startTimestampMs;
+    private long startNs;
+    /** By queue id; null if all queues have one start. */
+    private long[] startOffsets;
+    private boolean hasOwnStart;
+    private long endOffset = -1;
+    private Predicate<RecordView> condition;
     private boolean hasAllTags;
     private boolean isOptional;
     private boolean readsLastValues;
@@ -66,6 +75,11 @@ public final class TopicFilter
     public boolean hasAllQueues()
     {
         return queueIds.isEmpty();
+    }
+
+    public boolean hasQueue(final int queueId)
+    {
+        return queueIds.isEmpty() || queueIds.containsInt(queueId);
     }
 
     /**
@@ -185,6 +199,17 @@ public final class TopicFilter
         }
     }
 
+    /** Select the same messages as another filter, whatever its start is. */
+    public void selectLike(final TopicFilter other)
+    {
+        queueIds.addAll(other.queueIds);
+        tags.addAll(other.tags);
+        keys.addAll(other.keys);
+        hasKeys = other.hasKeys;
+        sql = other.sql;
+        isOptional = other.isOptional;
+    }
+
     public void allQueues()
     {
         queueIds.clear();
@@ -260,6 +285,77 @@ public final class TopicFilter
     {
         startOffset = newStartOffset;
         startTimestampMs = newStartTimestampMs;
+        startNs = 0;
+        startOffsets = null;
+        hasOwnStart = true;
+    }
+
+    public void startAtTime(final long timeNs)
+    {
+        startAt(BY_TIME, () -> TimeUnit.NANOSECONDS.toMillis(timeNs));
+        startNs = timeNs;
+    }
+
+    /** @param offsets by queue id. Further queues start at their earliest message. */
+    public void startAtOffsets(final long... offsets)
+    {
+        startAt(EARLIEST, null);
+        startOffsets = offsets.clone();
+    }
+
+    /** Start at the time of another topic, unless the application has chosen a start for this one. */
+    public void followStart(final TopicFilter other)
+    {
+        if (!hasOwnStart)
+        {
+            startAtTime(other.startNs);
+            hasOwnStart = false;
+        }
+    }
+
+    public boolean hasOwnStart()
+    {
+        return hasOwnStart;
+    }
+
+    /** As {@link #startOffset()}, for one queue. */
+    public long startOffset(final int queueId)
+    {
+        return hasStartOffsets() && queueId < startOffsets.length ? startOffsets[queueId] : startOffset();
+    }
+
+    /** Whether its queues start at different offsets. */
+    public boolean hasStartOffsets()
+    {
+        return null != startOffsets && !readsLastValues;
+    }
+
+    /** The time of a start {@link #BY_TIME}, in nanoseconds since the epoch; otherwise 0. */
+    public long startNs()
+    {
+        return startNs;
+    }
+
+    /** Of the first message after the end in each queue; negative without such an end. */
+    public long endOffset()
+    {
+        return endOffset;
+    }
+
+    public void endOffset(final long queueOffset)
+    {
+        endOffset = queueOffset;
+    }
+
+    /** A further filter, which only log order applies; null for none. */
+    public Predicate<RecordView> condition()
+    {
+        return condition;
+    }
+
+    public void condition(final Predicate<RecordView> test)
+    {
+        condition = test;
     }
 
     /** The topics that the application has named, each with what it selects, such as {@code orders (tags a, b)}. */

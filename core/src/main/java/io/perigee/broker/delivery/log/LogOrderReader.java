@@ -34,6 +34,7 @@ import static io.perigee.journal.log.BatchCache.NOT_COPIED;
  * <li>It checks the bookmark, and starts the stream of the pull after it.
  * <li>It sends the blocks and the marks of that stream, and counts their messages.
  * <li>A message that is longer than a block goes through the {@link RecordPublisher}.
+ * <li>A pull that names an end ends with OK when its stream has passed that bookmark.
  * <li>A record that cannot be read ends the pull, because its topics are not known.
  * </ol>
  */
@@ -116,8 +117,20 @@ public final class LogOrderReader
             return sendMark(log, endPosition, nowNs);
         }
 
+        return sendOrEnd(log, endPosition, nowNs);
+    }
+
+    private boolean sendOrEnd(final LogSource log, final long endPosition, final long nowNs)
+    {
+        final LogStream stream = log.stream;
+        if (stream.position() > log.lastPosition)
+        {
+            log.pull.end(stream.markTerm > log.lastTerm ? ErrorCode.PERIOD_INCOMPLETE : ErrorCode.OK);
+            return false;
+        }
+
         final boolean isSent = stream.recordPosition() < endPosition && sendNext(log, endPosition, nowNs);
-        if (stream.recordPosition() >= endPosition && !stream.hasRest())
+        if (stream.recordPosition() >= endPosition && !stream.hasRest() && stream.position() <= log.lastPosition)
         {
             log.pull.transition(PullSession.State.LONG_POLL, "the log was read to its end");
         }
@@ -139,8 +152,8 @@ public final class LogOrderReader
         }
 
         log.blockPosition = stream.position();
-        publisher.budget().onBytes(
-            writer.write(stream, pull.prefetch.end(), endPosition, pull.creditLimit - pull.sentBytes));
+        publisher.budget().onBytes(writer.write(stream, pull.prefetch.end(),
+            Math.min(endPosition, log.lastPosition + 1), pull.creditLimit - pull.sentBytes));
         if (stream.hasRest())
         {
             count(log, stream.restLength());

@@ -44,6 +44,7 @@ public final class LogPullAdapter
 
         ErrorCode status = addTopics(source, frame.topics());
         status = ErrorCode.OK == status ? start(source, frame) : status;
+        status = ErrorCode.OK == status && 0 != frame.endLogId() ? limit(source, frame) : status;
         if (ErrorCode.OK == status)
         {
             source.listTopics();
@@ -96,27 +97,57 @@ public final class LogPullAdapter
                 startAt(source, endPosition - RecordLayout.ALIGNMENT, LogSource.ANY_TERM);
         }
 
+        if (LogSource.ANY_TERM == frame.term())
+        {
+            return startAtBound(source, frame.position(), minPosition, endPosition);
+        }
+
         source.lastSharedTerm = log.lastSharedTerm(frame.logId());
-        final ErrorCode status = check(frame, term, endPosition);
+        final ErrorCode status = check(frame.logId(), frame.term(), frame.position(), term, endPosition);
         return ErrorCode.OK == status ? startAt(source, frame.position(), frame.term()) : status;
     }
 
-    /** Check a bookmark as far as that needs no record. */
-    private ErrorCode check(final PullLogDecoder bookmark, final Term term, final long endPosition)
+    private static ErrorCode startAtBound(
+        final LogSource source, final long position, final long minPosition, final long endPosition)
     {
-        final long position = bookmark.position();
-        final boolean isAtStart = 0 == bookmark.term();
-        if (position < 0 || bookmark.term() < 0 || isAtStart && 0 != position % log.identity().segmentLength())
+        if (position <= minPosition)
+        {
+            return position < minPosition ? ErrorCode.OFFSET_TOO_SMALL : startAt(source, position, 0);
+        }
+
+        return position < endPosition ?
+            startAt(source, position - 1, LogSource.ANY_TERM) : ErrorCode.OFFSET_NOT_AVAILABLE;
+    }
+
+    private ErrorCode limit(final LogSource source, final PullLogDecoder frame)
+    {
+        final ErrorCode status = check(
+            frame.endLogId(), frame.endTerm(), frame.endPosition(), source.pull.session().term, dispatch.get());
+        source.lastPosition = frame.endPosition() - (0 == frame.endTerm() ? 1 : 0);
+        if (0 != frame.endTerm() && source.stream.position() < source.lastPosition)
+        {
+            source.lastTerm = frame.endTerm();
+        }
+
+        return ErrorCode.OFFSET_MOVED == status ? ErrorCode.PERIOD_INCOMPLETE : status;
+    }
+
+    /** Check a bookmark as far as that needs no record. */
+    private ErrorCode check(
+        final long logId, final long markTerm, final long position, final Term term, final long endPosition)
+    {
+        final boolean isAtStart = 0 == markTerm;
+        if (position < 0 || markTerm < 0 || isAtStart && 0 != position % log.identity().segmentLength())
         {
             return ErrorCode.BOOKMARK_INVALID;
         }
 
-        final long lastSharedTerm = log.lastSharedTerm(bookmark.logId());
+        final long lastSharedTerm = log.lastSharedTerm(logId);
         if (0 == lastSharedTerm)
         {
             return ErrorCode.LOG_CHANGED;
         }
-        if (bookmark.term() > lastSharedTerm)
+        if (markTerm > lastSharedTerm)
         {
             return ErrorCode.OFFSET_MOVED;
         }
@@ -126,13 +157,13 @@ public final class LogPullAdapter
             return ErrorCode.OK;
         }
 
-        return isPending(bookmark, term) ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_MOVED;
+        return isPending(markTerm, position, term) ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.OFFSET_MOVED;
     }
 
     /** Whether a bookmark past the dispatch position may be right: another replica, or the last start, was further. */
-    private boolean isPending(final PullLogDecoder bookmark, final Term term)
+    private boolean isPending(final long markTerm, final long position, final Term term)
     {
-        return bookmark.position() < log.appendPosition() || term.isElected() && bookmark.term() > term.number();
+        return position < log.appendPosition() || term.isElected() && markTerm > term.number();
     }
 
     private static ErrorCode startAt(final LogSource pull, final long position, final long term)

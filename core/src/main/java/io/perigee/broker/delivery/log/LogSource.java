@@ -46,6 +46,10 @@ final class LogSource implements PullSource, StreamFilter
     long blockPosition;
     /** The last term that the bookmark's log has in common with this one. */
     long lastSharedTerm = Long.MAX_VALUE;
+    /** Of the last message that is wanted. */
+    long lastPosition = Long.MAX_VALUE - 1;
+    /** A record of a later term before that end has replaced lost ones. */
+    long lastTerm = Long.MAX_VALUE;
     /** Of the first intact record after damage. Written by the prefetcher. */
     long intactPosition;
     /** The bookmark after the damage that has ended the pull; the position is 0 if there is none. */
@@ -134,7 +138,8 @@ final class LogSource implements PullSource, StreamFilter
     @Override
     public boolean isGap(final ErrorCode status)
     {
-        return ErrorCode.OFFSET_MOVED == status || PullSource.super.isGap(status);
+        return ErrorCode.OFFSET_MOVED == status || ErrorCode.PERIOD_INCOMPLETE == status ||
+            PullSource.super.isGap(status);
     }
 
     /** @param access null without a user. */

@@ -12,6 +12,10 @@ import io.perigee.transport.session.BrokerSession;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.journal.record.RecordTimes.US_PER_MS;
+
 /**
  * Writes requests to a session. Each method returns the sequence of its frame, which the answer will name, or a
  * negative transport result if it was not written.
@@ -39,6 +43,8 @@ public class RequestProxy
     private static final int SEARCH_POSITION = 3;
     private static final int SEARCH_TIME = 4;
     private static final int SEARCH_BACKLOG = 5;
+    private static final int SEARCH_TIME_BOUND = 10;
+    private static final int SEARCH_OFFSET_BOUND = 11;
     private static final int SCRATCH_LENGTH = 2048;
 
     protected final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
@@ -175,6 +181,19 @@ public class RequestProxy
     public final long offsetByTime(final int topicId, final int queueId, final long timestampMs, final int laterUs)
     {
         return search(SEARCH_TIME, topicId, queueId, "", timestampMs, 0, laterUs, 1);
+    }
+
+    /** Find the {@link Bound} at a store time, in a queue or in {@link Bound#ALL_QUEUES}. */
+    public final long boundAtTime(final int topicId, final int queueId, final long timeNs)
+    {
+        final long timeUs = Math.ceilDiv(timeNs, TimeUnit.MICROSECONDS.toNanos(1));
+        return search(SEARCH_TIME_BOUND, topicId, queueId, "", timeUs / US_PER_MS, 0, timeUs % US_PER_MS, 1);
+    }
+
+    /** The same at an offset, or at {@link Bound#LATEST}. */
+    public final long boundAtOffset(final int topicId, final int queueId, final long queueOffset)
+    {
+        return search(SEARCH_OFFSET_BOUND, topicId, queueId, "", 0, 0, queueOffset, 1);
     }
 
     /** Look up the message at a position of the log. */

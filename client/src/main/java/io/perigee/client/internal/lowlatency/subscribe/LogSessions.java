@@ -7,6 +7,7 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.lowlatency.session.Answer;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.LogProgress;
+import io.perigee.client.internal.lowlatency.subscribe.delivery.LogRange;
 import io.perigee.client.internal.lowlatency.subscribe.delivery.LogStream;
 import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.shared.CounterTable;
@@ -29,16 +30,21 @@ final class LogSessions extends SessionPair
     final LogProgress progress;
     final LogStream delivery;
 
+    private final LogBounds bounds;
+
     /** Whether the session is known to be with the only broker of the topics, or with the named one. */
     private boolean isAtItsBroker;
     private long pauseEndNs;
     private boolean isDescribed;
+    private boolean hasBounds;
 
     LogSessions(final ClientContext context, final Subscription subscription)
     {
         super(context, subscription, Connection.ANY_REPLICA);
         progress = new LogProgress(subscription.bookmark());
-        delivery = new LogStream(context, subscription, topics, progress, this::onRefusal);
+        final LogRange range = new LogRange(subscription, topics);
+        delivery = new LogStream(context, subscription, topics, progress, range, this::onRefusal);
+        bounds = new LogBounds(this, subscription.period(), range, this::onCut);
         isAtItsBroker = null == soleBroker;
     }
 
@@ -59,12 +65,13 @@ final class LogSessions extends SessionPair
     void onEnded(final ErrorCode code)
     {
         isDescribed = false;
+        hasBounds = false;
     }
 
     @Override
     boolean isReading()
     {
-        return delivery.isConfirmed() && delivery.session().isOpen();
+        return (delivery.isConfirmed() || delivery.isAtEnd()) && delivery.session().isOpen();
     }
 
     @Override
@@ -105,12 +112,13 @@ final class LogSessions extends SessionPair
         {
             checkBroker();
         }
+        hasBounds = session.isOpen() && isDescribed && !delivery.isAtEnd() && bounds.poll(requestPollNs);
         followDelivery();
     }
 
     private void pollStart()
     {
-        if (isDescribed && isAtItsBroker && !isStopped() && session.isOpen() &&
+        if (hasBounds && isAtItsBroker && !isStopped() && session.isOpen() &&
             delivery.session().isOpen())
         {
             final SessionHandshake lane = delivery.session().handshake();
@@ -145,6 +153,17 @@ final class LogSessions extends SessionPair
     private void describe()
     {
         isDescribed = describeMissing(session.handshake().maxInFlight());
+        if (isDescribed)
+        {
+            bounds.begin(!progress.isKnown(), requestPollNs);
+        }
+    }
+
+    /** The master may keep more than this replica. */
+    private void onCut(final String explanation)
+    {
+        isDescribed = false;
+        stopOrWait(ErrorCode.PERIOD_INCOMPLETE, explanation);
     }
 
     @Override

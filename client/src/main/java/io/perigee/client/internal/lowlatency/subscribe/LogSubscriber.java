@@ -75,6 +75,18 @@ public final class LogSubscriber extends PolledSubscriber
     }
 
     @Override
+    public boolean isAtEnd()
+    {
+        return sessions.delivery.isAtEnd();
+    }
+
+    @Override
+    public long dueInNs()
+    {
+        return sessions.delivery.dueInNs();
+    }
+
+    @Override
     public long lagBytes()
     {
         return sessions.delivery.lagBytes();
@@ -89,13 +101,13 @@ public final class LogSubscriber extends PolledSubscriber
     @Override
     public void watch(final String topic, final String... patterns)
     {
-        throw noWatchList();
+        throw fixedWatchList();
     }
 
     @Override
     public void unwatch(final String topic, final String... patterns)
     {
-        throw noWatchList();
+        throw fixedWatchList();
     }
 
     @Override
@@ -182,13 +194,14 @@ public final class LogSubscriber extends PolledSubscriber
         refuseIf(subscription.returnsCredit(), "returnsCredit: lower the limit of poll instead");
         refuseIf(subscription.topics().size() > FilterLimits.MAX_LOG_ORDER_TOPICS,
             subscription.topics().size() + " topics: name at most " + FilterLimits.MAX_LOG_ORDER_TOPICS);
+        final boolean isLatest =
+            subscription.topics().stream().anyMatch((it) -> TopicFilter.LATEST == it.startOffset());
         for (final TopicFilter topic : subscription.topics())
         {
             refuseIf(topic.readsLastValues(), "last values or conflation: read those with another subscriber");
-            refuseIf(topic.hasKeys(), "a watch list: select by tag, or in the handler");
-            refuseIf(!topic.sql().isEmpty(), "a SQL filter: select by tag, or in the handler");
-            refuseIf(topic.startOffset() >= 0 || topic.hasStartTimestamp(),
-                "a start at an offset or a time: start at a bookmark, or at the earliest or latest message");
+            refuseIf(!topic.sql().isEmpty(), "a SQL filter: select by tag or key, or in the handler");
+            refuseIf(isLatest && (topic.startOffset() >= 0 || topic.hasStartTimestamp()),
+                "fromLatest and an offset or a time together: choose one start");
             refuseIf(topic.isOptional(), "retries: read those in their group");
         }
     }
@@ -201,9 +214,9 @@ public final class LogSubscriber extends PolledSubscriber
         }
     }
 
-    private static PerigeeException noWatchList()
+    private static PerigeeException fixedWatchList()
     {
         return new PerigeeException(ErrorCode.CONFIGURATION_INVALID,
-            "a subscriber in log order has no watch list: subscribe with keys() and without inLogOrder()");
+            "the watch list of a subscriber in log order is fixed: subscribe without inLogOrder() to change it");
     }
 }

@@ -364,7 +364,8 @@ final class MemberLeases
 
     private static boolean isReadOrRefused(final QueueSubscription queue)
     {
-        return QueueSubscription.State.PULLING == queue.state() || queue.lease().isRefused() || queue.isPaused();
+        return QueueSubscription.State.PULLING == queue.state() || queue.lease().isRefused() || queue.isPaused() ||
+            QueueSubscription.State.PULL_DUE == queue.state() && queue.isAtEnd();
     }
 
     private void stepAt(final long timeNs)

@@ -1,7 +1,9 @@
 package io.perigee.client.internal.lowlatency.subscribe;
 
+import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.lowlatency.session.Answer;
+import io.perigee.client.internal.lowlatency.session.Bound;
 import io.perigee.client.internal.lowlatency.session.BoundCalls;
 import io.perigee.client.internal.lowlatency.session.Connection;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
@@ -30,8 +32,6 @@ import java.util.concurrent.TimeUnit;
 final class QueueLocator
 {
     private static final int MAX_QUERIES = 128;
-    /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
-    private static final int MAX_SEARCHES = 4;
     /** A clock that stands still moves the start at every reading. */
     private static final int MAX_REPEATS = 3;
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -40,6 +40,8 @@ final class QueueLocator
     /** After this time, a queue that waits for another broker of its topic reports that. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
+    private final SessionPair sessions;
+    private final boolean hasEnd;
     private final BrokerSession session;
     private final RequestProxy requests;
     private final SubscriptionListener listener;
@@ -64,7 +66,7 @@ final class QueueLocator
 
     QueueLocator(
         final SubscriberSessions sessions,
-        final SubscriptionListener listener,
+        final Subscription subscription,
         final SubscriberStarts starts,
         final MissedStarts missed,
         final QueueGaps gaps)
@@ -72,7 +74,9 @@ final class QueueLocator
         this.session = sessions.connection.session();
         this.requests = sessions.connection.calls().requests();
         this.pending = sessions.connection.calls().bind(this::onAnswer);
-        this.listener = listener;
+        this.listener = subscription.listener();
+        this.hasEnd = subscription.period().hasEnd();
+        this.sessions = sessions;
         this.topics = sessions.topics;
         this.starts = starts;
         this.missed = missed;
@@ -154,7 +158,8 @@ final class QueueLocator
         }
         else if (null == start)
         {
-            search(queue, topic.startTimestampMs());
+            queue.isLocating(maySearch() &&
+                pending.add(queue, requests.boundAtTime(topic.topicId(), queue.queueId(), topic.filter().startNs())));
         }
         else
         {
@@ -183,8 +188,13 @@ final class QueueLocator
 
     private void search(final QueueSubscription queue, final long timeMs)
     {
-        queue.isLocating(pending.size() < MAX_SEARCHES &&
+        queue.isLocating(maySearch() &&
             pending.add(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs)));
+    }
+
+    private boolean maySearch()
+    {
+        return pending.size() < BoundSearches.MAX_RUNNING;
     }
 
     private void query(final QueueSubscription queue, final int groupId, final int kind)
@@ -232,9 +242,32 @@ final class QueueLocator
         {
             pauseEndNs = nowNs + BUSY_NS;
         }
+        else if (TopicFilter.BY_TIME == queue.startOffset())
+        {
+            onFoundTime(queue, Bound.of(answer));
+        }
         else
         {
             onFoundStart(queue, answer.queueOffset(), TopicFilter.EARLIEST == queue.startOffset() ? 0 : Long.MAX_VALUE);
+        }
+    }
+
+    /** Only a subscriber without a group searches the time of its subscription itself. */
+    private void onFoundTime(final QueueSubscription queue, final Bound bound)
+    {
+        final TopicSubscription topic = queue.topic();
+        final boolean isCut = bound.isCut() && queue.isLocationDue();
+        if (isCut && hasEnd && !gaps.skips(queue, Gap.RETENTION))
+        {
+            sessions.stopForGood(ErrorCode.PERIOD_INCOMPLETE, bound.explainCut(topic.name(), topic.filter().startNs()));
+            return;
+        }
+
+        queue.startAtTime(hasEnd && !bound.isFinal() && queue.isLocationDue() ? topic.filter().startNs() : 0);
+        onStartOffset(queue, bound.queueOffset(), hasEnd);
+        if (isCut)
+        {
+            listener.onOffsetMoved(topic.name(), queue.queueId(), -1, bound.queueOffset(), ErrorCode.OFFSET_TOO_SMALL);
         }
     }
 

@@ -76,6 +76,34 @@ public final class QueueSubscriber extends PolledSubscriber
     }
 
     @Override
+    public boolean isAtEnd()
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (!isAtEnd(queue))
+            {
+                return false;
+            }
+        }
+        for (final TopicSubscription topic : topics.topics())
+        {
+            if (!topic.isDescribed() && !topic.isOptional())
+            {
+                return false;
+            }
+        }
+
+        return subscription.period().hasEnd() && isConnected();
+    }
+
+    @Override
+    public boolean isAtEnd(final int topicId, final int queueId)
+    {
+        final QueueSubscription queue = queue(topicId, queueId);
+        return subscription.period().hasEnd() && isConnected() && (null == queue || isAtEnd(queue));
+    }
+
+    @Override
     public void watch(final String topic, final String... patterns)
     {
         final long outer = guard.enter();
@@ -283,6 +311,11 @@ public final class QueueSubscriber extends PolledSubscriber
         // A session that has ended sends no CloseSession.
         connection.session().end(ErrorCode.SHUTTING_DOWN, "");
         closeNow();
+    }
+
+    private static boolean isAtEnd(final QueueSubscription queue)
+    {
+        return QueueSubscription.State.NOT_OWNED == queue.state() || queue.isAtEnd();
     }
 
     private WatchedKeys changeableKeys(final String topic)

@@ -81,9 +81,8 @@ final class SubscriberSessions extends SessionPair
         }
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership, commits);
         this.missed = new MissedStarts(context, connection, requests, subscription);
-        final QueueLocator locator = new QueueLocator(this, subscription.listener(), starts, missed, gaps);
-        this.setup = new SubscriptionSetup(
-            this, requests, subscription, membership, starts, locator, context.get(ROUTE_INTERVAL));
+        final QueueLocator locator = new QueueLocator(this, subscription, starts, missed, gaps);
+        this.setup = new SubscriptionSetup(this, requests, subscription, starts, locator, context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(calls, membership, subscription.listener());
         this.leases =
             new MemberLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Prepares each session of a subscriber: describes the topics, joins the group, settles its start, and finds out
- * where to go on in the queues. Later it checks from time to time whether the topics have changed.
+ * where to go on and to end in the queues. Later it checks from time to time whether the topics have changed.
  */
 final class SubscriptionSetup
 {
@@ -51,6 +51,7 @@ final class SubscriptionSetup
     private final GroupMembership membership;
     private final SubscriberStarts starts;
     private final QueueLocator locator;
+    private final QueueEnds ends;
     private final OffsetScan minOffsets;
     private final BoundCalls<String> joining;
     private final long checkIntervalNs;
@@ -62,10 +63,9 @@ final class SubscriptionSetup
     private long nextScanNs;
 
     SubscriptionSetup(
-        final SessionPair sessions,
+        final SubscriberSessions sessions,
         final SubscriberProxy requests,
         final Subscription subscription,
-        final GroupMembership membership,
         final SubscriberStarts starts,
         final QueueLocator locator,
         final long checkIntervalNs)
@@ -75,9 +75,10 @@ final class SubscriptionSetup
         this.requests = requests;
         this.subscription = subscription;
         this.topics = sessions.topics;
-        this.membership = membership;
+        this.membership = sessions.membership;
         this.starts = starts;
         this.locator = locator;
+        this.ends = new QueueEnds(sessions, subscription.period(), sessions.delivery.pulls());
         this.minOffsets = new OffsetScan(connection.calls(), RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
         this.joining = connection.calls().bind(this::onJoinAnswer);
         this.checkIntervalNs = checkIntervalNs;
@@ -141,6 +142,7 @@ final class SubscriptionSetup
                 {
                     starts.poll(nowNs);
                     locator.poll(nowNs);
+                    ends.poll(nowNs);
                     trackMinOffsets();
                     checkTopics();
                 }
@@ -276,6 +278,7 @@ final class SubscriptionSetup
                 connection.session().handshake().term());
         }
         starts.begin(pollTimeNs);
+        ends.begin(pollTimeNs);
         nextScanNs = pollTimeNs + checkIntervalNs;
         // A new group hears how many messages it leaves out.
         minOffsets.begin(Stream.of(topics.queues())
@@ -297,8 +300,9 @@ final class SubscriptionSetup
 
     private void locateQueues()
     {
-        if (locator.poll(pollTimeNs))
+        if (locator.poll(pollTimeNs) && ends.poll(pollTimeNs))
         {
+            ends.onStarted();
             transition(Step.DONE);
         }
     }

@@ -394,7 +394,7 @@ public final class DirectReader
         }
 
         final boolean isFirst = !pulls.isReading();
-        queue.position().skipTo(start.nextQueueOffset());
+        queue.position().skipTo(Math.min(start.nextQueueOffset(), queue.endOffset()));
         queue.pull().direct().isShared = 1 == start.isShared();
         records.forgetTopic();
         pulls.add(queue, nowNs);

@@ -17,10 +17,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.function.Consumer;
+
 /**
  * Hands the next messages of a queue to the handler of a poll. Each message takes these steps:
  * <ol>
- * <li>Check its tag and its keys. A message that is not selected continues at step 4.</li>
+ * <li>Check its place, its tag and its keys. A message after the period ends the pull, and one that is not selected
+ * continues at step 4.</li>
  * <li>Call the handler, unless the poll is at its limit or deadline. If the handler is not called or throws, the queue
  * stays at the message.</li>
  * <li>Count the message as kept, or commit it, if the subscription asks for that.</li>
@@ -34,6 +37,7 @@ public final class HandlerInvoker
     private final OffsetCommits commits;
     private final SessionTracer tracer;
     private final RecordView view = new RecordView();
+    private Consumer<PullCursor> endHandler;
     private MessageHandler handler;
     private int limit;
     private int delivered;
@@ -63,6 +67,12 @@ public final class HandlerInvoker
     {
         clock = nanoClock;
         timesEachCall = isExact;
+    }
+
+    /** The handler gets a queue whose next message follows its period, and must end its pull. */
+    void endHandler(final Consumer<PullCursor> newHandler)
+    {
+        endHandler = newHandler;
     }
 
     public void deadlineNs(final long timeNs)
@@ -218,12 +228,13 @@ public final class HandlerInvoker
     private static boolean takesAll(final PullCursor queue)
     {
         return !queue.keys().isWatchList() && queue.selection().tags().acceptsAll() &&
-            null == queue.selection().heldKeys();
+            null == queue.selection().heldKeys() && !queue.comparesTimes();
     }
 
     private static boolean isSelected(final PullCursor queue, final RecordView message)
     {
-        return queue.selection().tags().accepts(message) && queue.keys().accepts(message);
+        return !queue.startsAfter(message) && queue.selection().tags().accepts(message) &&
+            queue.keys().accepts(message);
     }
 
     /** @param entry null for a message that has a record of its own. */
@@ -239,6 +250,12 @@ public final class HandlerInvoker
         long queueOffset = message.queueOffset();
         do
         {
+            if (queue.endsBefore(message, queueOffset))
+            {
+                endHandler.accept(queue);
+                return true;
+            }
+
             final int length = message.length();
             int keptLength = 0;
             if (takesAll || isSelected(queue, message))
@@ -284,6 +301,11 @@ public final class HandlerInvoker
         do
         {
             final long queueOffset = entry.queueOffset();
+            if (queueOffset >= queue.endOffset())
+            {
+                endHandler.accept(queue);
+                break;
+            }
             if (queueOffset >= queue.maxOffset())
             {
                 queue.maxOffset(queueOffset + 1);

@@ -12,6 +12,7 @@ import io.perigee.client.internal.lowlatency.subscribe.queue.TopicSubscription;
 import io.perigee.client.internal.lowlatency.subscribe.stream.Block;
 import io.perigee.client.internal.shared.TagFilter;
 import io.perigee.client.internal.shared.TopicFilter;
+import io.perigee.client.internal.shared.Pace;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -23,12 +24,9 @@ import io.perigee.protocol.LogMarkDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,15 +45,17 @@ public final class LogStream extends PullStream<PullCursor>
     private static final long MAX_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** A poll reads so many frames more than for queues, so that it can complete a block in Ethernet's datagrams. */
     private static final int FRAMES_PER_BLOCK = 64;
+    /** In place of the term of a start that a search has found. */
+    private static final long AT_BOUND = -1;
 
     private final SubscriberTopics topics;
     private final LogProgress progress;
     private final BiConsumer<ErrorCode, String> refusals;
     /** The cursor has no filter, because each topic has its own queues and tags. */
     private final PullCursor log;
-    /** By topic: the selected queues in rising order, or none for all. Null if no topic selects queues or tags. */
-    private final Map<String, int[]> queueIds;
-    private final long startPosition;
+    private final LogRange range;
+    /** Null without pauses. */
+    private final Pace.Reader pace;
     private final int creditBytes;
     private final LogMarkDecoder markDecoder = new LogMarkDecoder();
     private final BlockPartDecoder partDecoder = new BlockPartDecoder();
@@ -67,6 +67,7 @@ public final class LogStream extends PullStream<PullCursor>
     private Bookmark afterDamage;
     private long pullCount;
     private boolean isConfirmed;
+    private boolean isAtEnd;
     private BlockState blockState = BlockState.NONE;
     private long lagBytes = -1;
     private long nowNs;
@@ -79,6 +80,7 @@ public final class LogStream extends PullStream<PullCursor>
         final Subscription subscription,
         final SubscriberTopics topics,
         final LogProgress progress,
+        final LogRange range,
         final BiConsumer<ErrorCode, String> refusals)
     {
         super(context, subscription, topics.topics(), List.of(), null, false);
@@ -88,13 +90,8 @@ public final class LogStream extends PullStream<PullCursor>
         this.log = new PullCursor(new TopicSelection(new TopicFilter(""), new TagFilter(List.of()), 0), 0);
         this.creditBytes = subscription.creditBytes() > 0 ?
             subscription.creditBytes() : context.get(ClientContext.CREDIT);
-
-        final List<TopicFilter> selected = subscription.topics();
-        this.startPosition = selected.stream().anyMatch((topic) -> TopicFilter.LATEST == topic.startOffset()) ?
-            TopicFilter.LATEST : TopicFilter.EARLIEST;
-        this.queueIds = selected.stream().allMatch((topic) -> topic.hasAllQueues() && topic.tags().isEmpty()) ? null :
-            selected.stream().collect(
-                Collectors.toMap(TopicFilter::name, (topic) -> Arrays.stream(topic.queueIds()).sorted().toArray()));
+        this.range = range;
+        this.pace = null == subscription.pace() ? null : subscription.pace().get().addReader(context.nanoClock());
     }
 
     @Override
@@ -119,6 +116,10 @@ public final class LogStream extends PullStream<PullCursor>
         invoker.beginPoll(handler, limit);
         session.poll(nowNs, QueueStream.frameLimit(limit) + FRAMES_PER_BLOCK);
         invoker.endPoll();
+        if (isConfirmed && range.endsAt(progress))
+        {
+            end();
+        }
         if (log.pull().isCreditDue())
         {
             requests.giveCredit(log, creditBytes, context.nanoClock());
@@ -129,12 +130,13 @@ public final class LogStream extends PullStream<PullCursor>
     /** Send a pull unless one is open, or the last one has just ended. All topics must be described. */
     public void pull()
     {
-        if (0 == log.pull().id() && nowNs - retryNs >= 0)
+        if (0 == log.pull().id() && nowNs - retryNs >= 0 && !isAtEnd)
         {
             log.onMoved(0);
             log.pull().start(++pullCount, creditBytes, true);
-            final long position = progress.isKnown() ? progress.position() : startPosition;
-            if (requests.pullLog(log.pull(), topics.topics(), progress.logId(), progress.term(), position) <= 0)
+            final long position = progress.isKnown() ? progress.position() : range.firstPosition();
+            final long term = progress.isKnown() || position < 0 ? progress.term() : AT_BOUND;
+            if (requests.pullLog(log.pull(), topics.topics(), progress.logId(), term, position, range.end()) <= 0)
             {
                 endPull();
             }
@@ -156,9 +158,19 @@ public final class LogStream extends PullStream<PullCursor>
         }
     }
 
+    public boolean isAtEnd()
+    {
+        return isAtEnd;
+    }
+
+    public long dueInNs()
+    {
+        return null == pace ? 0 : pace.dueInNs();
+    }
+
     public long lagBytes()
     {
-        return lagBytes;
+        return isAtEnd ? 0 : lagBytes;
     }
 
     public Bookmark afterDamage()
@@ -295,6 +307,10 @@ public final class LogStream extends PullStream<PullCursor>
     void onPullEnd(final PullCursor queue, final ErrorCode status)
     {
         endPull();
+        if (ErrorCode.OK == status && null != range.end())
+        {
+            end();
+        }
         retryNs = nowNs + pauseNs;
         pauseNs = Math.min(2 * pauseNs, MAX_RETRY_NS);
         if (ErrorCode.OFFSET_NOT_AVAILABLE == status)
@@ -306,7 +322,7 @@ public final class LogStream extends PullStream<PullCursor>
     @Override
     void onRefused(final PullCursor queue, final ErrorCode status)
     {
-        refusals.accept(status, "");
+        refusals.accept(status, ErrorCode.PERIOD_INCOMPLETE == status ? "its log has lost the end " + range.end() : "");
     }
 
     @Override
@@ -355,13 +371,23 @@ public final class LogStream extends PullStream<PullCursor>
     /** Returns false if the message must come again. During the handler's call the bookmark includes it. */
     private boolean onMessage(final RecordView message, final long position, final long term, final int length)
     {
-        if (isSelected(message))
+        if (range.isLost(term))
+        {
+            onRefused(log, ErrorCode.PERIOD_INCOMPLETE);
+            return false;
+        }
+        if (range.endsBefore(message, position))
+        {
+            end();
+            return false;
+        }
+        if (range.selects(message))
         {
             final long lastPosition = progress.readPosition;
             final long lastTerm = progress.readTerm;
             progress.readPosition = position;
             progress.readTerm = term;
-            if (!invoker.invoke(message))
+            if (!isDue(message) || !invoker.invoke(message))
             {
                 progress.readPosition = lastPosition;
                 progress.readTerm = lastTerm;
@@ -392,17 +418,24 @@ public final class LogStream extends PullStream<PullCursor>
         return true;
     }
 
-    private boolean isSelected(final RecordView message)
+    /** A poll that takes no messages must not start the pace. */
+    private boolean isDue(final RecordView message)
     {
-        if (null == queueIds)
-        {
-            return true;
-        }
+        return null == pace || !invoker.isAtLimit() && pace.tryPass(message.storeTimestampNs());
+    }
 
-        final TopicSubscription topic = topics.topic(message.topicId());
-        final int[] selected = queueIds.get(topic.name());
-        return (0 == selected.length || Arrays.binarySearch(selected, message.queueId()) >= 0) &&
-            topic.tags().accepts(message);
+    private void end()
+    {
+        if (0 != log.pull().id())
+        {
+            requests.stop(log.pull().id());
+        }
+        endPull();
+        isAtEnd = true;
+        if (null != pace)
+        {
+            pace.end();
+        }
     }
 
     private void endPull()

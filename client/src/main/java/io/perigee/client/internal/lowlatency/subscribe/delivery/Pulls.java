@@ -126,6 +126,25 @@ public final class Pulls
         }
     }
 
+    /** A pull that waits passes unwanted messages in silence, but a new one reports how far its queue is read. */
+    public void onEndFound(final QueueSubscription queue)
+    {
+        if (queue.topic().hasGaps() || queue.isAtEnd())
+        {
+            end(queue);
+        }
+    }
+
+    /** End the pull of a queue, if it has one. Another one follows unless the queue is at its end. */
+    void end(final QueueSubscription queue)
+    {
+        if (0 != queue.pull().id())
+        {
+            stop(queue);
+            onPullEnd(queue, ErrorCode.PULL_STOPPED);
+        }
+    }
+
     void onKeysAdded(final QueueSubscription queue)
     {
         if (0 != queue.pull().id() && queue.keys().onAddition(queue.position().nextOffset()))
@@ -302,9 +321,11 @@ public final class Pulls
         return requests.trySendStops() && (null == slaveRequests || slaveRequests.trySendStops());
     }
 
+    /** A commit that is held needs a pull to confirm its position, also at the end of a period. */
     private static boolean isDue(final QueueSubscription queue)
     {
-        return QueueSubscription.State.PULL_DUE == queue.state() && !queue.isPaused();
+        return QueueSubscription.State.PULL_DUE == queue.state() && !queue.isPaused() &&
+            (!queue.isAtEnd() || queue.commit().isHeld());
     }
 
     /** Whether a queue counts for the broker's limit of pulls. It keeps its place from one pull to the next. */

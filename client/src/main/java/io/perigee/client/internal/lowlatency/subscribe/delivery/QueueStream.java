@@ -71,6 +71,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new QueueStream(this));
         this.direct = new DirectReader(context, this, subscription, topics);
+        invoker.endHandler((queue) -> onEnd((QueueSubscription)queue));
         Stream.of(topics.topics()).filter((topic) -> null != topic.keys())
             .forEach((topic) -> topic.keys().additionHandler(pulls::onKeysAdded));
         Stream.of(topics.topics()).filter((topic) -> topic.readsLastValues() && null != subscription.heldKeys())
@@ -87,6 +88,7 @@ public final class QueueStream extends PullStream<QueueSubscription>
         this.gaps = master.gaps;
         this.slave = null;
         this.direct = new DirectReader(context, this, subscription, topics);
+        invoker.endHandler((queue) -> onEnd((QueueSubscription)queue));
     }
 
     @Override
@@ -239,6 +241,10 @@ public final class QueueStream extends PullStream<QueueSubscription>
             commits.commit(queue, mark.queueOffset());
         }
         subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
+        if (queue.isAtEnd())
+        {
+            pulls.end(queue);
+        }
         // So that the caller of the poll can see the state at the end of the snapshot.
         direct.onLastFrame();
         return FrameAction.BREAK;
@@ -269,6 +275,11 @@ public final class QueueStream extends PullStream<QueueSubscription>
     void onProgress(final QueueSubscription queue, final int suggestedBrokerId)
     {
         onPassed(queue);
+        if (queue.isAtEnd())
+        {
+            pulls.end(queue);
+            return;
+        }
         if (queue.keys().onProgress(queue.position().nextOffset(), queue.maxOffset()))
         {
             pulls.interrupt(queue);
@@ -327,6 +338,12 @@ public final class QueueStream extends PullStream<QueueSubscription>
     @Override
     void onDamaged(final QueueSubscription queue, final long offset, final long position, final String file)
     {
+        if (offset >= queue.endOffset())
+        {
+            queue.onConfirmed();
+            onEnd(queue);
+            return;
+        }
         if (gaps.skips(queue, Gap.DAMAGE))
         {
             queue.onMoved(offset + 1);
@@ -357,10 +374,18 @@ public final class QueueStream extends PullStream<QueueSubscription>
         }
     }
 
+    /** The filter has left out the remaining messages of the period. */
+    private void onEnd(final QueueSubscription queue)
+    {
+        queue.onReadTo(queue.endOffset());
+        onPassed(queue);
+        pulls.end(queue);
+    }
+
     private void onRemoved(final QueueSubscription queue, final long firstOffset)
     {
         final long reachedOffset = queue.position().reachedOffset();
-        if (firstOffset <= reachedOffset && !queue.readsLastValues())
+        if (Math.min(firstOffset, queue.endOffset()) <= reachedOffset && !queue.readsLastValues())
         {
             // The filter had left out all removed messages.
             queue.onConfirmed();

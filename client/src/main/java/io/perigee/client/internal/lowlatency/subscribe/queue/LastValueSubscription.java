@@ -27,6 +27,7 @@ final class LastValueSubscription extends QueueSubscription
     private long resumeOffset;
     private long endOffset;
     private boolean isSnapshotComplete;
+    private boolean endsAfterSnapshot;
 
     LastValueSubscription(final TopicSubscription topic, final int queueId, final boolean conflates)
     {
@@ -44,6 +45,18 @@ final class LastValueSubscription extends QueueSubscription
     public boolean awaitsSnapshot()
     {
         return !isSnapshotComplete && State.NOT_OWNED != state();
+    }
+
+    @Override
+    public boolean isAtEnd()
+    {
+        return endsAfterSnapshot && isSnapshotComplete;
+    }
+
+    @Override
+    public void endAfterSnapshot()
+    {
+        endsAfterSnapshot = true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.PullEncoder;
 import org.agrona.concurrent.NanoClock;
 
@@ -17,6 +18,10 @@ public class PullCursor
     long maxOffset = QueuePosition.UNKNOWN;
 
     private final TopicSelection selection;
+    private long endOffset = Long.MAX_VALUE;
+    /** The store times that bound the period while its offsets cannot be known; otherwise 0 and the highest number. */
+    private long startNs;
+    private long endNs = Long.MAX_VALUE;
 
     /** A cursor without a watch list. */
     public PullCursor(final TopicSelection selection, final int queueId)
@@ -75,6 +80,58 @@ public class PullCursor
     public void maxOffset(final long queueOffset)
     {
         maxOffset = queueOffset;
+    }
+
+    /** Of the first message after the period; the highest number while that is not known. */
+    public long endOffset()
+    {
+        return endOffset;
+    }
+
+    public void endAt(final long queueOffset)
+    {
+        endOffset = queueOffset;
+        endNs = Long.MAX_VALUE;
+    }
+
+    /** End before the first message of a store time, until its offset is known. */
+    public void endAtTime(final long timeNs)
+    {
+        endOffset = Long.MAX_VALUE;
+        endNs = timeNs;
+    }
+
+    /** Leave out the next messages until one has a store time. */
+    public void startAtTime(final long timeNs)
+    {
+        startNs = timeNs;
+    }
+
+    public boolean comparesTimes()
+    {
+        return 0 != startNs || Long.MAX_VALUE != endNs;
+    }
+
+    /** Whether the next message follows the period. */
+    public boolean endsBefore(final RecordView message, final long queueOffset)
+    {
+        if (Long.MAX_VALUE != endNs && message.storeTimestampNs() >= endNs)
+        {
+            endAt(queueOffset);
+        }
+
+        return queueOffset >= endOffset;
+    }
+
+    /** Whether the next message precedes the period. */
+    public boolean startsAfter(final RecordView message)
+    {
+        if (0 != startNs && message.storeTimestampNs() >= startNs)
+        {
+            startNs = 0;
+        }
+
+        return 0 != startNs;
     }
 
     /** The credit of the queue, given that of a queue without conflation. */

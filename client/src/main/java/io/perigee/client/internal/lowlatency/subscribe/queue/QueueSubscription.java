@@ -170,7 +170,8 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
     public long lag()
     {
         return State.NOT_OWNED == state || !position.isKnown() ?
-            0 : Math.max(0, Math.max(maxOffset, queriedEnd) - resumeOffset()) + pull.keptMessages();
+            0 : Math.max(0, Math.min(endOffset(), Math.max(maxOffset, queriedEnd)) - resumeOffset()) +
+            pull.keptMessages();
     }
 
     /** Whether a refusal or a failed input keeps the queue from being pulled, although its end may be queried. */
@@ -314,7 +315,7 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
         return isReset;
     }
 
-    /** @param isMissed whether retention has removed the start, which is a gap. */
+    /** @param isMissed whether it is a gap if retention has removed the start. */
     public void onStartOffset(final long queueOffset, final boolean isMissed)
     {
         isLocating = false;
@@ -364,6 +365,17 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
         return false;
     }
 
+    /** Whether all messages of the period were handed out. */
+    public boolean isAtEnd()
+    {
+        return position.nextOffset() >= endOffset() && null == loss;
+    }
+
+    /** Let the period of a queue of last values consist of its snapshot. */
+    public void endAfterSnapshot()
+    {
+    }
+
     /** Whether the application has yet to get the end of a snapshot. */
     public boolean awaitsSnapshot()
     {
@@ -383,8 +395,9 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
     }
 
     @Override
-    public void onReadTo(final long queueOffset)
+    public void onReadTo(final long passedOffset)
     {
+        final long queueOffset = Math.min(passedOffset, endOffset());
         if (keys.isWatchList() && queueOffset > position.nextOffset())
         {
             // Otherwise the next session has the broker read every record since the last message of a watched key.

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.lowlatency.subscribe.queue;
 
+import io.perigee.client.Bookmark;
 import io.perigee.client.internal.lowlatency.session.RequestProxy;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.start.StartPoint;
@@ -141,16 +142,28 @@ public final class SubscriberProxy extends RequestProxy
         return write(pullEncoder.encodedLength());
     }
 
-    /** Pull topics in log order, after a bookmark. */
+    /**
+     * Pull topics in log order, after a bookmark.
+     *
+     * @param end null for none.
+     */
     public long pullLog(
-        final Pull pull, final TopicSubscription[] topics, final long logId, final long term, final long position)
+        final Pull pull,
+        final TopicSubscription[] topics,
+        final long logId,
+        final long term,
+        final long position,
+        final Bookmark end)
     {
         final PullLogEncoder frame = new PullLogEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
             .pullId(pull.id())
             .logId(logId)
             .term(term)
             .position(position)
-            .creditLimitBytes(pull.creditLimitBytes());
+            .creditLimitBytes(pull.creditLimitBytes())
+            .endLogId(null == end ? 0 : end.logId())
+            .endTerm(null == end ? 0 : end.term())
+            .endPosition(null == end ? 0 : end.position());
         final PullLogEncoder.TopicsEncoder rows = frame.topicsCount(topics.length);
         for (final TopicSubscription topic : topics)
         {

@@ -52,6 +52,11 @@ public class TopicSelection
         return filter.name();
     }
 
+    public TopicFilter filter()
+    {
+        return filter;
+    }
+
     public int topicId()
     {
         return topicId;

@@ -117,12 +117,12 @@ public final class TopicSubscription extends TopicSelection
     long startOffset(final int queueId)
     {
         final boolean isNew = wasMissing || queueId >= firstQueueCount;
-        if (wasRecreated && filter.startOffset() > 0)
+        if (wasRecreated && filter.startOffset(queueId) > 0)
         {
             // The application has named an offset of the deleted topic.
             return TopicFilter.EARLIEST;
         }
-        return isNew && TopicFilter.LATEST == filter.startOffset() ? TopicFilter.EARLIEST : filter.startOffset();
+        return isNew && TopicFilter.LATEST == filter.startOffset() ? TopicFilter.EARLIEST : filter.startOffset(queueId);
     }
 
     public long startTimestampMs()

@@ -230,7 +230,8 @@ public final class WatchedKeys
         hasProgress = true;
     }
 
-    int since(final RecordView message)
+    /** As {@link WatchList#since}. */
+    public int since(final RecordView message)
     {
         final boolean isHidden = hiddenCount > 0 &&
             !list.anyMatch(message.buffer(), message.keysOffset(), message.keysLength(), (entry) -> !entry.isHidden);
