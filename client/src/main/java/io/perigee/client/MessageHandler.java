@@ -12,7 +12,7 @@ public interface MessageHandler
      * A message arrived. If the handler throws, the message counts as not delivered: the poll rethrows the exception,
      * and the next poll delivers the message again.
      *
-     * @param message in the transport's buffer; valid during the call only.
+     * @param message in the transport's buffer; valid during the call only, and throws afterwards.
      */
     void onMessage(RecordView message);
 }

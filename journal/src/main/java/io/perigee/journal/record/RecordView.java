@@ -13,7 +13,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
  * Reads one record where it lies, without copying it. A view is valid only as long as the bytes under it are: a
- * consumer that wants to keep a message copies it.
+ * consumer that wants to keep a message copies it. The view of a handler throws once the handler has returned.
  * <p>
  * {@link #check(DirectBuffer, int, int)} comes first for bytes that came over the network; all accessors rely on it.
  */
@@ -24,12 +24,27 @@ public final class RecordView
     /** Most bytes by which the origin of a retry exceeds the limits for attributes. */
     public static final int MAX_ORIGIN_LENGTH = 512;
 
-    private final AsciiSequenceView sender = new AsciiSequenceView();
+    private final AsciiSequenceView sender;
+    /** Null unless the view is that of a handler. */
+    private final ViewLender lender;
+    private boolean isExpired;
     private DirectBuffer buffer;
     private int offset;
     private int keysOffset;
     /** Null unless the message is an entry. Buffer and offset are then those of the header of its batch record. */
     private EntryReader entry;
+
+    /** Create a view of no record. */
+    public RecordView()
+    {
+        this(null, new AsciiSequenceView());
+    }
+
+    RecordView(final ViewLender lender, final AsciiSequenceView sender)
+    {
+        this.lender = lender;
+        this.sender = sender;
+    }
 
     /**
      * Check that a record lies within the given bytes and that its lengths make sense. It does not compute the CRC.
@@ -62,6 +77,7 @@ public final class RecordView
         this.offset = offset;
         this.keysOffset = offset + RecordLayout.headerLength(buffer, offset);
         this.entry = null;
+        this.isExpired = false;
         return this;
     }
 
@@ -72,13 +88,13 @@ public final class RecordView
      */
     public DirectBuffer buffer()
     {
-        return null == entry ? buffer : entry.shown();
+        return isRecord() ? buffer : entry.shown();
     }
 
     /** Start of the record in the {@link #buffer()}. */
     public int offset()
     {
-        return null == entry ? offset : 0;
+        return isRecord() ? offset : 0;
     }
 
     /**
@@ -88,7 +104,7 @@ public final class RecordView
      */
     public int length()
     {
-        return null == entry ? RecordLayout.length(buffer, offset) : entry.expandedLength();
+        return isRecord() ? RecordLayout.length(buffer, offset) : entry.expandedLength();
     }
 
     /**
@@ -98,13 +114,13 @@ public final class RecordView
      */
     public int type()
     {
-        return null == entry ? RecordLayout.type(buffer, offset) : RecordType.MESSAGE;
+        return isRecord() ? RecordLayout.type(buffer, offset) : RecordType.MESSAGE;
     }
 
     /** Topic of the message. */
     public int topicId()
     {
-        return null == entry ? RecordLayout.topicId(buffer, offset) : entry.topicId();
+        return isRecord() ? RecordLayout.topicId(buffer, offset) : entry.topicId();
     }
 
     /**
@@ -114,7 +130,7 @@ public final class RecordView
      */
     public int queueId()
     {
-        return null == entry ? RecordLayout.queueId(buffer, offset) : entry.queueId();
+        return isRecord() ? RecordLayout.queueId(buffer, offset) : entry.queueId();
     }
 
     /**
@@ -124,13 +140,13 @@ public final class RecordView
      */
     public long queueOffset()
     {
-        return null == entry ? RecordLayout.queueOffset(buffer, offset) : entry.queueOffset();
+        return isRecord() ? RecordLayout.queueOffset(buffer, offset) : entry.queueOffset();
     }
 
     /** Position in the log of a record that was delivered. */
     public long position()
     {
-        return null == entry ? RecordLayout.deliveredPosition(buffer, offset) : entry.position();
+        return isRecord() ? RecordLayout.deliveredPosition(buffer, offset) : entry.position();
     }
 
     /**
@@ -140,13 +156,13 @@ public final class RecordView
      */
     public long term()
     {
-        return RecordLayout.term(buffer, offset);
+        return RecordLayout.term(header(), offset);
     }
 
     /** When the broker stored the message, in milliseconds since 1970. */
     public long storeTimestampMs()
     {
-        return RecordLayout.storeTimestampMs(buffer, offset);
+        return RecordLayout.storeTimestampMs(header(), offset);
     }
 
     /**
@@ -155,7 +171,7 @@ public final class RecordView
      */
     public long storeTimestampNs()
     {
-        return MICROSECONDS.toNanos(RecordTimes.storeUs(buffer, offset));
+        return MICROSECONDS.toNanos(RecordTimes.storeUs(header(), offset));
     }
 
     /** When the producer sent the message, in milliseconds since 1970. */
@@ -179,13 +195,13 @@ public final class RecordView
      */
     public CharSequence sender()
     {
-        return SenderField.name(buffer, offset, sender);
+        return SenderField.name(header(), offset, sender);
     }
 
     /** The bytes that the sender takes in the header. */
     public int senderLength()
     {
-        return SenderField.length(RecordLayout.flags(buffer, offset));
+        return SenderField.length(RecordLayout.flags(header(), offset));
     }
 
     /**
@@ -195,7 +211,7 @@ public final class RecordView
      */
     public long producerId()
     {
-        return RecordLayout.isExtended(buffer, offset) ?
+        return RecordLayout.isExtended(header(), offset) ?
             buffer.getLong(offset + RecordLayout.PRODUCER_ID_OFFSET, LITTLE_ENDIAN) : 0;
     }
 
@@ -206,7 +222,7 @@ public final class RecordView
      */
     public long producerSequence()
     {
-        if (null != entry)
+        if (!isRecord())
         {
             return entry.producerSequence();
         }
@@ -217,7 +233,7 @@ public final class RecordView
     /** Epoch of the producer, 0 if it has none. */
     public int producerEpoch()
     {
-        return RecordLayout.isExtended(buffer, offset) ?
+        return RecordLayout.isExtended(header(), offset) ?
             buffer.getInt(offset + RecordLayout.PRODUCER_EPOCH_OFFSET, LITTLE_ENDIAN) : 0;
     }
 
@@ -228,7 +244,7 @@ public final class RecordView
      */
     public long tagHash()
     {
-        return null == entry ? RecordLayout.tagHash(buffer, offset) : (int)entry.tagAndFlag();
+        return isRecord() ? RecordLayout.tagHash(buffer, offset) : (int)entry.tagAndFlag();
     }
 
     /**
@@ -238,7 +254,7 @@ public final class RecordView
      */
     public int userFlag()
     {
-        return null == entry ? buffer.getInt(offset + RecordLayout.USER_FLAG_OFFSET, LITTLE_ENDIAN) :
+        return isRecord() ? buffer.getInt(offset + RecordLayout.USER_FLAG_OFFSET, LITTLE_ENDIAN) :
             (int)(entry.tagAndFlag() >> Integer.SIZE);
     }
 
@@ -249,20 +265,20 @@ public final class RecordView
      */
     public int reconsumeCount()
     {
-        return RecordLayout.isExtended(buffer, offset) ?
+        return RecordLayout.isExtended(header(), offset) ?
             buffer.getInt(offset + RecordLayout.RECONSUME_COUNT_OFFSET, LITTLE_ENDIAN) : 0;
     }
 
     /** Start of the keys in the {@link #buffer()}. */
     public int keysOffset()
     {
-        return null == entry ? keysOffset : entry.keysOffset();
+        return isRecord() ? keysOffset : entry.keysOffset();
     }
 
     /** Length of the keys in bytes. */
     public int keysLength()
     {
-        return null == entry ? RecordLayout.keysLength(buffer, offset) : entry.keysLength();
+        return isRecord() ? RecordLayout.keysLength(buffer, offset) : entry.keysLength();
     }
 
     /** Start of the properties in the {@link #buffer()}. */
@@ -274,19 +290,19 @@ public final class RecordView
     /** Length of the properties in bytes. */
     public int propertiesLength()
     {
-        return null == entry ? RecordLayout.propertiesLength(buffer, offset) : entry.propertiesLength();
+        return isRecord() ? RecordLayout.propertiesLength(buffer, offset) : entry.propertiesLength();
     }
 
     /** Start of the body in the {@link #buffer()}. */
     public int bodyOffset()
     {
-        return null == entry ? keysOffset + RecordLayout.attributesLength(buffer, offset) : entry.bodyOffset();
+        return isRecord() ? keysOffset + RecordLayout.attributesLength(buffer, offset) : entry.bodyOffset();
     }
 
     /** Length of the body in bytes. */
     public int bodyLength()
     {
-        return null == entry ? offset + RecordLayout.contentLength(buffer, offset) - bodyOffset() : entry.bodyLength();
+        return isRecord() ? offset + RecordLayout.contentLength(buffer, offset) - bodyOffset() : entry.bodyLength();
     }
 
     /**
@@ -356,8 +372,9 @@ public final class RecordView
     @Override
     public String toString()
     {
-        return null == buffer ? "RecordView{}" : "RecordView{topicId=" + topicId() + ", queueId=" + queueId() +
-            ", queueOffset=" + queueOffset() + ", position=" + position() + ", bodyLength=" + bodyLength() + "}";
+        return null == buffer || isExpired ? "RecordView{}" : "RecordView{topicId=" + topicId() + ", queueId=" +
+            queueId() + ", queueOffset=" + queueOffset() + ", position=" + position() + ", bodyLength=" +
+            bodyLength() + "}";
     }
 
     /** Show the current entry of a reader of this batch record, until the next wrap. */
@@ -368,19 +385,57 @@ public final class RecordView
         offset = batchOffset;
     }
 
+    /** Show the message of another view. A reference is rarely written, because the collector makes that slow. */
+    void show(final RecordView source)
+    {
+        if (buffer != source.buffer)
+        {
+            buffer = source.buffer;
+        }
+        if (entry != source.entry)
+        {
+            entry = source.entry;
+        }
+        offset = source.offset;
+        keysOffset = source.keysOffset;
+        isExpired = false;
+    }
+
+    void expire()
+    {
+        isExpired = true;
+    }
+
     boolean showsEntries()
     {
         return null != entry;
     }
 
+    /** Whether the message has a record of its own. Each accessor calls this or {@link #header()}. */
+    private boolean isRecord()
+    {
+        header();
+        return null == entry;
+    }
+
+    private DirectBuffer header()
+    {
+        if (isExpired)
+        {
+            throw lender.onMisuse();
+        }
+
+        return buffer;
+    }
+
     private boolean hasMicroseconds()
     {
-        return RecordTimes.isFine(RecordLayout.flags(buffer, offset));
+        return RecordTimes.isFine(RecordLayout.flags(header(), offset));
     }
 
     private long born()
     {
-        return RecordTimes.born(buffer, offset) + (null == entry ? 0 : entry.bornOffset());
+        return RecordTimes.born(buffer, offset) + (isRecord() ? 0 : entry.bornOffset());
     }
 
     private void decode(final int start, final int length, final Map<String, String> properties)

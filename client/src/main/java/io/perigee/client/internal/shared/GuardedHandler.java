@@ -4,14 +4,16 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.ViewLender;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Calls the application's handler: names each message to the {@link CallGuard}, and restores a compressed body.
- * Consecutive messages of one queue can share {@link #beginRun} and {@link #endRun}.
+ * Calls the application's handler: names each message to the {@link CallGuard}, restores a compressed body, and lends
+ * the view for the call only. Consecutive messages of one queue can share {@link #beginRun} and {@link #endRun}.
  */
 public final class GuardedHandler implements MessageHandler
 {
+    private final ViewLender views = new ViewLender();
     private final CallGuard guard;
     private final boolean decompresses;
     /** The handler must return the credit of the stored length, so it cannot get a restored body. */
@@ -47,7 +49,16 @@ public final class GuardedHandler implements MessageHandler
     public void onMessageOfRun(final RecordView message, final long queueOffset)
     {
         guard.onInput(queueOffset);
-        handler.onMessage(0 == message.propertiesLength() || !decompresses ? message : restore(message));
+        final RecordView view =
+            views.lend(0 == message.propertiesLength() || !decompresses ? message : restore(message));
+        try
+        {
+            handler.onMessage(view);
+        }
+        finally
+        {
+            views.expire();
+        }
     }
 
     public void endRun()

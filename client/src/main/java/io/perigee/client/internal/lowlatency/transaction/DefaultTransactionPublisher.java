@@ -16,6 +16,7 @@ import io.perigee.client.internal.shared.FaultReporter;
 import io.perigee.client.internal.shared.Namespace;
 import io.perigee.client.internal.shared.TransactionSession;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.ViewLender;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
@@ -28,6 +29,7 @@ import java.time.Duration;
 public final class DefaultTransactionPublisher
     extends PairedPublisher implements TransactionPublisher, TransactionSession.Listener
 {
+    private final ViewLender views = new ViewLender();
     private final String group;
     private final TransactionHandler handler;
     private final boolean ignoresEnds;
@@ -257,14 +259,16 @@ public final class DefaultTransactionPublisher
     {
         guard.beginCallback("onCheck");
         TransactionDecision decision = TransactionDecision.UNKNOWN;
+        final RecordView view = views.lend(CompressedRecords.restoreOrKeep(message, guard, false));
         try
         {
-            decision = handler.onCheck(transaction, CompressedRecords.restoreOrKeep(message, guard, false));
+            decision = handler.onCheck(transaction, view);
         }
         catch (final Throwable failure)
         {
             onHandlerFailure(failure);
         }
+        views.expire();
         if (!decide(transaction.id(), decision))
         {
             session.leaveOpen(transaction.id());
