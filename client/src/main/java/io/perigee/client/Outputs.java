@@ -30,6 +30,29 @@ public interface Outputs
     void send(String topic, int queueId, OutgoingMessage message);
 
     /**
+     * Reply to a request among the inputs, now or during a later input. The reply is an output like any other, so it is
+     * stored exactly once. To reply later, keep the address in the state of the service.
+     *
+     * @param isLast whether no further reply follows. The address is then no longer open.
+     * @return false if the address is not open; nothing is sent then.
+     */
+    default boolean reply(
+        final ReplyAddress to, final DirectBuffer buffer, final int offset, final int length, final boolean isLast)
+    {
+        return reply(to, new OutgoingMessage().body(buffer, offset, length), isLast);
+    }
+
+    /**
+     * The same with keys, properties or a flag. The topic, queue and tag of the message are ignored.
+     *
+     * @return false if the address is not open.
+     */
+    default boolean reply(final ReplyAddress to, final OutgoingMessage message, final boolean isLast)
+    {
+        return to.send(this, new OutgoingMessage(), message, isLast);
+    }
+
+    /**
      * Set a timer: {@link Service#onTime} is called once the service's clock, {@link #timeMs()}, reaches the given
      * time, even if no input message arrives. Pending timers are saved in the service's state snapshots.
      *

@@ -325,7 +325,8 @@ public final class PerigeeClient implements AutoCloseable
     {
         return new DefaultServiceInstance(
             new ServiceSetup(context, new ServiceNames(name), inputs, service, this::newSubscriber),
-            (broker) -> newPublisher("", broker, 0, false).checkingLastValues());
+            (broker) -> newPublisher("", broker, 0, false).checkingLastValues(),
+            new OwnTopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
     }
 
     /**

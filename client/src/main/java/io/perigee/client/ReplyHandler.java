@@ -4,13 +4,13 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
 /**
- * Receives one outcome for each request. Called by {@link Requester#poll(ReplyHandler, int)} only. The handler may send
- * requests, but must not throw.
+ * Receives the replies to each request. A request ends once, with its last reply or with a failure. Called by
+ * {@link Requester#poll(ReplyHandler, int)} only. The handler may send requests, but must not throw.
  */
 public interface ReplyHandler
 {
     /**
-     * The first reply to a request has arrived.
+     * A reply has arrived. Further ones follow unless it {@linkplain Requester#isLast is the last}.
      *
      * @param requestId as the request returned it.
      * @param reply     in the transport's buffer; valid during the call only.
@@ -18,9 +18,10 @@ public interface ReplyHandler
     void onReply(long requestId, RecordView reply);
 
     /**
-     * A request has ended without a reply.
+     * A request has ended without its last reply.
      *
-     * @param code NO_REPLY after the timeout, or why the broker has refused the request.
+     * @param code NO_REPLY if no reply has come within the timeout, REPLY_MISSED if a later one may be lost, or why the
+     *             broker has refused the request.
      */
     void onFailure(long requestId, ErrorCode code);
 }

@@ -1,5 +1,7 @@
 package io.perigee.client;
 
+import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 
@@ -11,15 +13,26 @@ import java.time.Duration;
  */
 public interface Requester extends AutoCloseable
 {
-    /** Largest number of requests that can wait for their replies. */
+    /** Largest number of requests that can wait for their first replies. */
     int MAX_PENDING = 4096;
+    /** From this number of requests that wait for further replies on, new ones are back-pressured. */
+    int MAX_OPEN = 1_000_000;
+
+    /**
+     * Whether a reply is the last one of its request. If it is not, the request waits for further replies without a
+     * timeout.
+     */
+    static boolean isLast(final RecordView reply)
+    {
+        return Replies.isLast(reply);
+    }
 
     /**
      * Send a request to a queue of the topic.
      *
      * @return the id of the request, counted consecutively from 1, or a negative error constant of {@link Publisher}:
      *         NOT_CONNECTED until the requester can receive replies, and BACK_PRESSURED while {@link #MAX_PENDING}
-     *         requests are waiting for replies.
+     *         requests are waiting for their first replies.
      */
     long request(int queueId, DirectBuffer buffer, int offset, int length);
 
@@ -40,16 +53,23 @@ public interface Requester extends AutoCloseable
      */
     int poll(ReplyHandler handler, int limit);
 
+    /**
+     * Stop waiting for the replies to a request. The handler gets nothing more for it, and the responder is not told.
+     *
+     * @return false if the request had ended.
+     */
+    boolean abandon(long requestId);
+
     /** The broker that requests go to; null as long as none was found. */
     BrokerInfo broker();
 
     /** Number of queues of the topic; 0 as long as it is not known. */
     int queueCount();
 
-    /** The number of requests that have neither received a reply nor failed yet. */
+    /** The number of requests that have neither received their last reply nor failed yet. */
     int pending();
 
-    /** The number of replies that were dropped because their requests had already been answered or had failed. */
+    /** The number of replies that were dropped because their requests had already ended. */
     long droppedReplies();
 
     /** Whether requests can be sent and replies received. */

@@ -13,13 +13,13 @@ public interface Responder extends AutoCloseable
 {
     /** The result of {@code reply} if the reply was sent, or will be sent by a later poll. */
     long ACCEPTED = 1;
-    /** The result of {@code reply} if the message to answer is not a request. */
+    /** The result of {@code reply} if the message to answer is not a request, or the address is not open. */
     long NOT_A_REQUEST = -20;
 
     /**
      * Pass requests to the handler, keep the sessions alive, and connect if necessary. Never waits. A request is passed
-     * to the handler only when a reply can be sent, so a handler that sends one reply for each request is never
-     * back-pressured.
+     * to the handler only when a reply can be sent. Up to 4,096 replies, or 16 MiB, wait in the responder for room
+     * or for a session, and only further ones are back-pressured.
      *
      * @param limit largest number of messages.
      * @return number of messages that were handed out.
@@ -27,7 +27,7 @@ public interface Responder extends AutoCloseable
     int poll(MessageHandler handler, int limit);
 
     /**
-     * Send a reply that has only a body.
+     * Send the last reply to a request. It has only a body.
      *
      * @param request the request to answer: the view that the handler has received, or a view of a copy of that record.
      * @return {@link #ACCEPTED}, {@link #NOT_A_REQUEST}, or a negative result of {@link Publisher}.
@@ -35,14 +35,30 @@ public interface Responder extends AutoCloseable
     long reply(RecordView request, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Send a reply that has keys, properties or other fields besides its body.
+     * Send the last reply, with keys, properties or other fields besides its body.
      *
-     * @param message the reply. The responder overwrites its topic, queue and tag. It can be reused when this method
-     *                returns.
+     * @param message the reply. Its topic, queue and tag are ignored. It can be reused when this method returns.
      * @return {@link #ACCEPTED} or a negative error constant, as for
      *         {@link #reply(RecordView, DirectBuffer, int, int)}.
      */
     long reply(RecordView request, OutgoingMessage message);
+
+    /**
+     * Send a reply at any time after its request, in the responder's thread. Replies arrive in their order.
+     *
+     * @param to     taken from the request, which this responder's broker has stored.
+     * @param isLast whether no further reply follows. The address is then no longer open, if the reply is accepted.
+     * @return {@link #ACCEPTED}, {@link #NOT_A_REQUEST} after the last reply, or a negative result of
+     *         {@link Publisher}.
+     */
+    long reply(ReplyAddress to, DirectBuffer buffer, int offset, int length, boolean isLast);
+
+    /**
+     * The same with keys, properties or other fields besides the body.
+     *
+     * @return as {@link #reply(ReplyAddress, DirectBuffer, int, int, boolean)}.
+     */
+    long reply(ReplyAddress to, OutgoingMessage message, boolean isLast);
 
     /** The number of replies that the broker has not acknowledged yet. */
     int pending();

@@ -29,9 +29,9 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * {@code perigee request}: sends a request and prints its reply.
+ * {@code perigee request}: sends a request and prints its replies.
  */
-@Command(name = "request", description = "Send a request, and print its reply.")
+@Command(name = "request", description = "Send a request, and print its replies up to the last one.")
 final class RequestCommand implements Callable<Integer>, ReplyHandler
 {
     private final Terminal terminal;
@@ -52,7 +52,7 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
 
     @Option(
         names = "--timeout", paramLabel = "T", converter = DurationConverter.class,
-        description = "How long to wait for the reply. Default: 3s.")
+        description = "How long to wait for the first reply. Default: 3s.")
     private Duration timeout = Duration.ofSeconds(3);
 
     @Option(names = "--tag", paramLabel = "T", description = "Tag of the request, for responders that select by tag.")
@@ -94,6 +94,7 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
     public void onReply(final long requestId, final RecordView reply)
     {
         printer.print(broker, reply);
+        printer.flush();
     }
 
     @Override

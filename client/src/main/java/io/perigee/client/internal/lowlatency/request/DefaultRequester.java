@@ -20,6 +20,7 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
@@ -27,7 +28,8 @@ import java.util.function.BiFunction;
 
 /**
  * A requester at the broker of its publisher. Its requests have consecutive ids and one timeout, so they are
- * acknowledged and expire in the order of their ids.
+ * acknowledged and expire in the order of their ids. A request is <i>open</i> from its first reply to its last, and has
+ * no deadline then.
  */
 public final class DefaultRequester extends PairedPublisher implements Requester
 {
@@ -36,6 +38,7 @@ public final class DefaultRequester extends PairedPublisher implements Requester
 
     /** Times count from the start. Of refused requests the value is the negative status. */
     private final Long2LongHashMap deadlinesNs = new Long2LongHashMap(4 * MAX_PENDING, LOAD_FACTOR, MISSING);
+    private final LongHashSet open = new LongHashSet();
     private final StringBuilder idText = new StringBuilder();
     private final MessageHandler onReply = this::onReply;
     private final NanoClock clock;
@@ -55,6 +58,7 @@ public final class DefaultRequester extends PairedPublisher implements Requester
     /** No refused request is earlier; the largest number while none is to be reported. */
     private long refusedId = Long.MAX_VALUE;
     private long droppedReplies;
+    private int knownGaps;
 
     /**
      * @param inboxes opens one for the name of a broker and a tag.
@@ -107,7 +111,7 @@ public final class DefaultRequester extends PairedPublisher implements Requester
             }
             return ErrorCode.TOPIC_NOT_FOUND == publisher.fault() ? Publisher.TOPIC_NOT_FOUND : Publisher.NOT_CONNECTED;
         }
-        if (deadlinesNs.size() >= MAX_PENDING)
+        if (deadlinesNs.size() >= MAX_PENDING || open.size() >= MAX_OPEN)
         {
             return Publisher.BACK_PRESSURED;
         }
@@ -136,7 +140,8 @@ public final class DefaultRequester extends PairedPublisher implements Requester
             handler = replyHandler;
             guard.reporter().poll();
             final int workCount = pollSessions(limit);
-            return publisher.isClosed() && !guard.isClientClosed() ? 0 : workCount + reportRefused() + reportExpired();
+            return publisher.isClosed() && !guard.isClientClosed() ?
+                0 : workCount + reportRefused() + reportExpired() + reportMissed();
         }
         finally
         {
@@ -147,7 +152,21 @@ public final class DefaultRequester extends PairedPublisher implements Requester
     @Override
     public int pending()
     {
-        return deadlinesNs.size();
+        return deadlinesNs.size() + open.size();
+    }
+
+    @Override
+    public boolean abandon(final long requestId)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return MISSING != deadlinesNs.remove(requestId) || open.remove(requestId);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
     }
 
     @Override
@@ -248,13 +267,19 @@ public final class DefaultRequester extends PairedPublisher implements Requester
 
     private void onReply(final RecordView reply)
     {
+        // The last reply must not hide that an earlier one is missing.
+        reportMissed();
         final long id = Replies.requestId(reply);
-        if (MISSING == deadlinesNs.remove(id))
+        if (MISSING == deadlinesNs.remove(id) && !open.remove(id))
         {
             droppedReplies++;
         }
         else
         {
+            if (!Replies.isLast(reply))
+            {
+                open.add(id);
+            }
             guard.beginCallback("onReply", reply.topicId(), reply.queueId(), reply.queueOffset());
             handler.onReply(id, CompressedRecords.restoreOrKeep(reply, guard, false));
             guard.endCallback();
@@ -298,6 +323,28 @@ public final class DefaultRequester extends PairedPublisher implements Requester
             }
         }
         return count;
+    }
+
+    /** No timeout would end the open requests. */
+    private int reportMissed()
+    {
+        final boolean isClientClosed = guard.isClientClosed();
+        if (null == inbox || knownGaps == inbox.gapCount() && !isClientClosed)
+        {
+            return 0;
+        }
+
+        knownGaps = inbox.gapCount();
+        final long[] ids = open.stream().mapToLong(Long::longValue).sorted().toArray();
+        for (final long id : ids)
+        {
+            if (open.remove(id))
+            {
+                handler.onFailure(id, isClientClosed ? ErrorCode.CLIENT_CLOSED : ErrorCode.REPLY_MISSED);
+            }
+        }
+
+        return ids.length;
     }
 
     private int reportExpired()

@@ -5,6 +5,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
+import io.perigee.client.ReplyAddress;
 import io.perigee.client.Responder;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
@@ -16,14 +17,10 @@ import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.client.internal.shared.Sender;
 import io.perigee.client.internal.shared.reply.Replies;
-import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.AsciiSequenceView;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
 import java.util.List;
@@ -36,19 +33,14 @@ import java.util.function.Function;
 public final class DefaultResponder implements Responder, Sender
 {
     private static final MessageHandler NO_HANDLER = (message) -> {};
-    /** Of a tag or an id. Requesters have shorter ones, and much longer ones would not fit a reply. */
-    private static final int MAX_VALUE_LENGTH = 255;
     /** Time in the handler after which the subscriber is polled again, so that a slow handler keeps its sessions. */
     private static final long RUN_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final MessageHandler onRequest = this::onRequest;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
-    /** A copy of the reply that the publisher has not taken yet. */
-    private final OutgoingMessage held = new OutgoingMessage();
-    private final ExpandableArrayBuffer heldBytes = new ExpandableArrayBuffer();
-    private final UnsafeBuffer tag = new UnsafeBuffer(0, 0);
-    private final UnsafeBuffer id = new UnsafeBuffer(0, 0);
-    private final AsciiSequenceView text = new AsciiSequenceView();
+    private final OutgoingMessage addressed = new OutgoingMessage();
+    private final ReplyAddress current = new ReplyAddress();
+    private final HeldReplies held = new HeldReplies();
     private final ClientContext context;
     private final Subscriber subscriber;
     private final Runnable stopPoll;
@@ -57,7 +49,6 @@ public final class DefaultResponder implements Responder, Sender
     private final OwnTopicCreation creation;
     private DefaultPublisher publisher;
     private volatile boolean areOffersStopped;
-    private boolean isHolding;
     /** Held replies that the publisher has refused for good. */
     private long droppedCount;
     private ErrorCode droppedCode = ErrorCode.BROKER_UNREACHABLE;
@@ -107,10 +98,7 @@ public final class DefaultResponder implements Responder, Sender
 
     private int pollSessions(final int limit)
     {
-        if (isHolding)
-        {
-            offerHeld();
-        }
+        offerHeld();
         int count = 0;
         do
         {
@@ -141,7 +129,7 @@ public final class DefaultResponder implements Responder, Sender
         final long outer = guard.enter();
         try
         {
-            return send(request, bodyOnly.body(buffer, offset, length));
+            return reply(request, bodyOnly.body(buffer, offset, length));
         }
         finally
         {
@@ -155,7 +143,8 @@ public final class DefaultResponder implements Responder, Sender
         final long outer = guard.enter();
         try
         {
-            return send(request, message);
+            current.readFrom(request);
+            return send(current, message, true);
         }
         finally
         {
@@ -163,9 +152,38 @@ public final class DefaultResponder implements Responder, Sender
         }
     }
 
-    private long send(final RecordView request, final OutgoingMessage message)
+    @Override
+    public long reply(
+        final ReplyAddress to, final DirectBuffer buffer, final int offset, final int length, final boolean isLast)
     {
-        if (!find(request, Replies.REPLY_TO, tag) || !find(request, Replies.CORRELATION_ID, id))
+        final long outer = guard.enter();
+        try
+        {
+            return send(to, bodyOnly.body(buffer, offset, length), isLast);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    @Override
+    public long reply(final ReplyAddress to, final OutgoingMessage message, final boolean isLast)
+    {
+        final long outer = guard.enter();
+        try
+        {
+            return send(to, message, isLast);
+        }
+        finally
+        {
+            guard.leave(outer);
+        }
+    }
+
+    private long send(final ReplyAddress to, final OutgoingMessage content, final boolean isLast)
+    {
+        if (!to.isOpen())
         {
             return NOT_A_REQUEST;
         }
@@ -173,32 +191,36 @@ public final class DefaultResponder implements Responder, Sender
         {
             return Publisher.CLOSED;
         }
-        if (null == publisher || isHolding)
+        if (null == publisher || held.isFull())
         {
-            return isHolding ? Publisher.BACK_PRESSURED : Publisher.NOT_CONNECTED;
+            return null == publisher ? Publisher.NOT_CONNECTED : Publisher.BACK_PRESSURED;
         }
 
-        final int propertiesLength = message.propertiesLength();
-        int tagHash = 0;
-        for (int i = 0; i < tag.capacity(); i++)
+        final long result = offerOrHold(to.address(addressed, content, isLast));
+        if (result > 0 && isLast)
         {
-            tagHash = 31 * tagHash + tag.getByte(i);
+            to.close();
         }
-        final long result = publisher.offer(message.topic(null).queueId(Replies.QUEUE_ID).tagHash(tagHash)
-            .property(MessageConst.PROPERTY_TAGS, text.wrap(tag, 0, tag.capacity()))
-            .property(MessageConst.PROPERTY_CORRELATION_ID, text.wrap(id, 0, id.capacity())));
+
+        return result > 0 ? ACCEPTED : result;
+    }
+
+    private long offerOrHold(final OutgoingMessage reply)
+    {
+        final long result = held.isEmpty() ? publisher.offer(reply) : Publisher.BACK_PRESSURED;
         if (isTemporary(result))
         {
-            hold(message);
+            held.add(reply);
+            return ACCEPTED;
         }
-        message.truncateProperties(propertiesLength);
-        return result > 0 || isHolding ? ACCEPTED : result;
+
+        return result;
     }
 
     @Override
     public int pending()
     {
-        return (isHolding ? 1 : 0) + (null == publisher ? 0 : publisher.inFlight());
+        return held.size() + (null == publisher ? 0 : publisher.inFlight());
     }
 
     @Override
@@ -293,7 +315,7 @@ public final class DefaultResponder implements Responder, Sender
     {
         final PerigeeException failure = null == publisher ? null : publisher.unreported();
         return null != failure ?
-            failure : SendDrain.failure(droppedCode, droppedCount + (isHolding ? 1 : 0), "replies to requests");
+            failure : SendDrain.failure(droppedCode, droppedCount + held.size(), "replies to requests");
     }
 
     private void onRequest(final RecordView request)
@@ -308,34 +330,25 @@ public final class DefaultResponder implements Responder, Sender
 
     private boolean canReply()
     {
-        return !isHolding && !areOffersStopped && isConnected();
+        return held.isEmpty() && !areOffersStopped && isConnected();
     }
 
     private void offerHeld()
     {
-        final long result = publisher.offer(held);
-        isHolding = isTemporary(result);
-        if (result < 0 && !isHolding)
+        long result;
+        while (!held.isEmpty() && !isTemporary(result = publisher.offer(held.first())))
         {
-            droppedCount++;
-            droppedCode = OfferResults.codeOf(result, publisher.topic());
-            if (guard.reporter().isNew(droppedCode, Replies.TOPIC))
+            held.removeFirst();
+            if (result < 0)
             {
-                guard.reporter().log(droppedCode, "a reply that has waited for a session is dropped");
+                droppedCount++;
+                droppedCode = OfferResults.codeOf(result, publisher.topic());
+                if (guard.reporter().isNew(droppedCode, Replies.TOPIC))
+                {
+                    guard.reporter().log(droppedCode, "a reply that has waited for a session is dropped");
+                }
             }
         }
-    }
-
-    private void hold(final OutgoingMessage message)
-    {
-        final int bodyOffset = message.keysLength() + message.propertiesLength();
-        message.copyPayload(heldBytes, 0);
-        held.queueId(Replies.QUEUE_ID).userFlag(message.userFlag()).tagHash(message.tagHash())
-            .delay(message.delayKind(), message.delay())
-            .keys(heldBytes, 0, message.keysLength())
-            .properties(heldBytes, message.keysLength(), message.propertiesLength())
-            .body(heldBytes, bodyOffset, message.bodyLength());
-        isHolding = true;
     }
 
     private static boolean isTemporary(final long result)
@@ -347,16 +360,5 @@ public final class DefaultResponder implements Responder, Sender
     private boolean isConnected()
     {
         return null != publisher && publisher.isConnected();
-    }
-
-    /** Whether a message has the property, with a short value in ASCII. */
-    private static boolean find(final RecordView message, final byte[] name, final UnsafeBuffer value)
-    {
-        boolean isValid = message.property(name, value) && value.capacity() > 0 && value.capacity() <= MAX_VALUE_LENGTH;
-        for (int i = 0; isValid && i < value.capacity(); i++)
-        {
-            isValid = value.getByte(i) >= 0;
-        }
-        return isValid;
     }
 }

@@ -9,6 +9,7 @@ import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.CallGuard;
 import io.perigee.client.internal.shared.CounterTable;
 import io.perigee.client.internal.shared.FaultReporter;
+import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
@@ -43,6 +44,7 @@ public final class DefaultServiceInstance implements ServiceInstance
     private final ServiceSetup setup;
     private final CallGuard guard;
     private final Function<String, Publisher> publishers;
+    private final OwnTopicCreation replyCreation;
     /** Null if the inputs name their broker. The subscribers of a replica name the one that the start has found. */
     private final SoleBroker soleBroker;
     private final CounterTable.Levels levels;
@@ -69,8 +71,10 @@ public final class DefaultServiceInstance implements ServiceInstance
     private boolean isClosed;
 
     /** @param publishers opens one that does not repeat sends, at the broker of a name. */
-    public DefaultServiceInstance(final ServiceSetup setup, final Function<String, Publisher> publishers)
+    public DefaultServiceInstance(
+        final ServiceSetup setup, final Function<String, Publisher> publishers, final OwnTopicCreation replyCreation)
     {
+        this.replyCreation = replyCreation;
         this.setup = setup;
         this.publishers = publishers;
         guard = setup.guard();
@@ -426,7 +430,8 @@ public final class DefaultServiceInstance implements ServiceInstance
 
     private ServicePublisher publisherAt(final String broker)
     {
-        publisher = null == publisher ? new ServicePublisher(setup, publishers.apply(broker)) : publisher;
+        publisher = null == publisher ?
+            new ServicePublisher(setup, publishers.apply(broker), replyCreation) : publisher;
         return publisher;
     }
 

@@ -9,7 +9,9 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Step;
 import io.perigee.client.internal.shared.FencedQueue;
 import io.perigee.client.internal.shared.OfferResults;
+import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -29,6 +31,10 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     private final Set<PublishedTopic> topics = new LinkedHashSet<>();
     private final ServiceSetup setup;
     private final Publisher publisher;
+    /** A request may be a copy from another broker, whose requester has not created the topic of the replies here. */
+    private final OwnTopicCreation replyCreation;
+    /** Null until the service replies. */
+    private PublishedTopic replies;
     /** The last answer to outputs or a tick. */
     private ErrorCode outputStatus = ErrorCode.OK;
     /** The last answer to a part of a snapshot. */
@@ -55,8 +61,9 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         void onAnswer(ErrorCode status, long queueOffset);
     }
 
-    ServicePublisher(final ServiceSetup setup, final Publisher publisher)
+    ServicePublisher(final ServiceSetup setup, final Publisher publisher, final OwnTopicCreation replyCreation)
     {
+        this.replyCreation = replyCreation;
         this.setup = setup;
         this.publisher = publisher.ackHandler(this);
         progress = addTopic(setup.names().progress());
@@ -100,6 +107,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     @Override
     public void close()
     {
+        replyCreation.close();
         publisher.closeNow();
     }
 
@@ -107,6 +115,7 @@ final class ServicePublisher implements AckHandler, AutoCloseable
     {
         final PublishedTopic topic = publisher.addTopic(name);
         topics.add(topic);
+        replies = SystemTopics.REPLY.equals(name) ? topic : replies;
         return topic;
     }
 
@@ -130,6 +139,10 @@ final class ServicePublisher implements AckHandler, AutoCloseable
             breakCount++;
         }
         wasConnected = publisher.isConnected();
+        if (null != replies && replyCreation.poll(lacksReplies() ? publisher.broker().name() : null))
+        {
+            replies.refresh();
+        }
         if (isBroken && 0 == publisher.inFlight())
         {
             isBroken = false;
@@ -273,6 +286,11 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         }
     }
 
+    private boolean lacksReplies()
+    {
+        return publisher.isConnected() && ErrorCode.TOPIC_NOT_FOUND == replies.fault();
+    }
+
     private boolean isTopicRefused()
     {
         return null != refusedTopic && ErrorCode.OK != refusedTopic.refusal();
@@ -287,6 +305,13 @@ final class ServicePublisher implements AckHandler, AutoCloseable
         if (ErrorCode.OK != topic.refusal())
         {
             refusedTopic = topic;
+        }
+        else if (topic == replies && lacksReplies())
+        {
+            if (replyCreation.isRefused())
+            {
+                throw setup.failure(ErrorCode.TOPIC_NOT_FOUND, "replies, but " + replyCreation.explanation(), null);
+            }
         }
         else if (ErrorCode.TOPIC_NOT_FOUND == topic.fault() || topic.fault().kind().stopsClient())
         {

@@ -3,6 +3,7 @@ package io.perigee.client.internal.lowlatency.service;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Outputs;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.ReplyAddress;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
@@ -25,6 +26,7 @@ final class StateMachine implements Outputs
 
     private final ServiceClock clock = new ServiceClock();
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private final OutgoingMessage reply = new OutgoingMessage();
     private final ServiceSetup setup;
     private OutputBuffer outputs = new OutputBuffer(0, 0);
     private long position;
@@ -71,6 +73,19 @@ final class StateMachine implements Outputs
                 "the outputs of one input may take " + MAX_OUTPUTS_LENGTH + " bytes: send the rest after a wakeAt");
         }
         outputs.add(position, topic, queueId, message);
+    }
+
+    @Override
+    public boolean reply(
+        final ReplyAddress to, final DirectBuffer buffer, final int offset, final int length, final boolean isLast)
+    {
+        return reply(to, bodyOnly.body(buffer, offset, length), isLast);
+    }
+
+    @Override
+    public boolean reply(final ReplyAddress to, final OutgoingMessage message, final boolean isLast)
+    {
+        return to.send(this, reply, message, isLast);
     }
 
     @Override

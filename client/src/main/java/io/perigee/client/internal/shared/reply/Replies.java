@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * The form of requests and replies. A request has the properties REPLY_TO_CLIENT, CORRELATION_ID and TTL. Its reply is
  * an ordinary message in queue 0 of {@link #TOPIC} at the broker of the request, with the first of them as its tag, and
- * with the second.
+ * with the second. A reply that is not the last one also has {@link #CONTINUES_PROPERTY}.
  */
 public final class Replies
 {
@@ -21,11 +21,13 @@ public final class Replies
     /** In a reply of the classic API, this property names the broker of the request. */
     public static final String BROKER_PROPERTY = "__REPLY_BROKER";
 
+    public static final String CONTINUES_PROPERTY = "REPLY_CONTINUES";
     public static final byte[] REPLY_TO =
         MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT.getBytes(StandardCharsets.US_ASCII);
     public static final byte[] CORRELATION_ID =
         MessageConst.PROPERTY_CORRELATION_ID.getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] CONTINUES = CONTINUES_PROPERTY.getBytes(StandardCharsets.US_ASCII);
     /** Fewer than those of the largest long. */
     private static final int MAX_DIGITS = 18;
 
@@ -37,6 +39,12 @@ public final class Replies
     public static String tag(final ClientContext context)
     {
         return ReplyTags.tag(context.transport().identity(), context.random().nextLong());
+    }
+
+    public static boolean isLast(final RecordView reply)
+    {
+        return PropertiesCodec.NOT_FOUND ==
+            PropertiesCodec.find(reply.buffer(), reply.propertiesOffset(), reply.propertiesLength(), CONTINUES);
     }
 
     /** The id of the request that a reply names; 0 if it names none. Safe for any message. */

@@ -6,6 +6,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.shared.AccessRefusals;
 import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.protocol.ErrorCode;
@@ -17,7 +18,7 @@ import java.util.function.Function;
  * Reads the replies of one requester at one broker, from the end of their queue. Creates the topic where it is missing.
  * Belongs to one thread.
  */
-public final class ReplyInbox implements AutoCloseable
+public final class ReplyInbox implements SubscriptionListener, AutoCloseable
 {
     private final String brokerName;
     private final String tag;
@@ -26,6 +27,7 @@ public final class ReplyInbox implements AutoCloseable
     private Subscriber subscriber;
     private boolean isStarted;
     private boolean isDenied;
+    private int gapCount;
 
     /**
      * @param subscribers opens one that takes messages of any length, because a longer one would block the queue.
@@ -108,6 +110,32 @@ public final class ReplyInbox implements AutoCloseable
             "subscribing to " + Replies.TOPIC + " at " + brokerName);
     }
 
+    /** Rises whenever replies may have been skipped. */
+    public int gapCount()
+    {
+        return gapCount;
+    }
+
+    @Override
+    public void onOffsetMoved(
+        final String topic, final int queueId, final long from, final long to, final ErrorCode code)
+    {
+        gapCount++;
+    }
+
+    @Override
+    public void onMessageDamaged(
+        final String topic, final int queueId, final long queueOffset, final long position, final String file)
+    {
+        gapCount++;
+    }
+
+    @Override
+    public void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
+    {
+        gapCount++;
+    }
+
     @Override
     public void close()
     {
@@ -119,6 +147,6 @@ public final class ReplyInbox implements AutoCloseable
     {
         subscriber = subscribers.apply(
             new Subscription().broker(brokerName).topic(Replies.TOPIC).queue(Replies.QUEUE_ID).tags(tag).fromLatest()
-            .skipGaps(true).decompress(false));
+            .skipGaps(true).decompress(false).listener(this));
     }
 }
