@@ -16,11 +16,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * moves the snapshot to the end of the log. Its body is little-endian: the fields in their order, {@link #FORMAT}, the
  * optional {@link Inputs}, and a CRC32C of all that.
  * <p>
- * The chunks hold the saved state. Those of a moved snapshot continue with its <i>tail</i>: for each move the last
- * progress message, and then the inputs that the service had applied since, all as they are delivered. A move that
- * skips missed inputs adds all intact inputs before the last damage. If the service had applied a missed input, that
- * move repeats its progress message at the gap: the later outputs up to that message count as stored, and are not
- * compared.
+ * The chunks hold the saved state, and can continue with a <i>tail</i> of records as they are delivered. A service that
+ * starts from last values has them in the tail of its first snapshot, in the order of the log. Each move adds the last
+ * progress message, and then the inputs that the service had applied since. A move that skips missed inputs adds all
+ * intact inputs before the last damage. If the service had applied a missed input, that move repeats its progress
+ * message at the gap: the later outputs up to that message count as stored, and are not compared.
  *
  * @param bookmark    after which the inputs continue.
  * @param progressEnd queue offset of the first progress message that concerns later inputs.
@@ -87,7 +87,7 @@ public record Manifest(
      *
      * @param tailLength of the last bytes of the chunks.
      * @param areWaiting whether a move has left the bookmark before an input, which retention may remove.
-     * @param topics     with that of the ticks.
+     * @param topics     by name, and then that of the ticks.
      */
     public record Inputs(int tailLength, boolean areWaiting, List<Topic> topics)
     {

@@ -998,6 +998,83 @@ class ServiceTest extends ClientFixture
         assertTrue(broker.admin().queueOffsets("fills", 0).maxOffset() > 1_900);
     }
 
+    @Test
+    void shouldGiveEachInstanceAndReplayTheSameLastValuesAndKeys()
+    {
+        shortenRetention();
+        broker.admin().createTopic("prices", 2);
+        broker.admin().keepLastValues("prices", 9, 99);
+        broker.store("prices", price(0, "fx.A.USD", "old"), price(1, "fx.B.USD", "b"), price(0, "fx.C.JPY", "c"),
+            price(1, "fx.D.USD", "deleted"), price(1, "fx.D.USD", ""));
+        flood();
+        broker.store("prices", price(0, "fx.A.USD", "a"));
+        broker.store(0, "earlier");
+
+        final ServiceInstance first = start(new CountingService(), valueInputs());
+        broker.store("prices", price(0, "fx.C.JPY", "unwatched"), price(1, "fx.B.USD", "next"));
+        apply("x");
+        assertEquals(List.of("1b", "2a", "3next", "4x"), fills());
+        final CountingService replayed = new CountingService();
+        ServiceReplay.of(other, NAMES.service(), valueInputs(), replayed).assertSame();
+        assertEquals(4, replayed.callCount);
+
+        broker.store("prices", price(0, "fx.C.JPY", "unwatched"));
+        apply("y");
+        first.close();
+        flood();
+        start(new CountingService(), valueInputs());
+        apply("z");
+        assertEquals("6z", fills().getLast());
+    }
+
+    @Test
+    void shouldMissNoValueThatChangesWhileTheServiceIsFounded()
+    {
+        broker.admin().createTopic("prices", 2);
+        broker.admin().keepLastValues("prices", 9, 99);
+        final List<Integer> seen = new ArrayList<>();
+        final CountingService service = new CountingService()
+        {
+            @Override
+            void apply(final String text, final Outputs out)
+            {
+                seen.add(Integer.valueOf(text));
+            }
+        };
+        final ServiceInstance instance = client.addService(NAMES.service(), valueInputs(), service);
+        int count = 0;
+        for (; count < 10 || Role.STARTING == instance.role(); count++)
+        {
+            broker.store("prices", price(count % 2, "fx." + count % 2 + ".USD", "" + count));
+            instance.poll();
+        }
+        passMs(200, instance::poll);
+
+        assertTrue(seen.get(0) > 0, "no value was replaced");
+        assertEquals(IntStream.range(seen.get(0), count).boxed().toList(), seen);
+    }
+
+    @Test
+    void shouldRefuseStartsAndEndsThatInstancesCouldNotShare()
+    {
+        for (final Subscription refused : List.of(inputs().conflate(), inputs().untilLatest(), inputs().speed(1),
+            inputs().fromTime(1), inputs().fromOffset(0), inputs().topic("prices").fromLastValues(),
+            inputs().fromLastValues().from(new Bookmark(1, 1, 1, 1)), inputs().sql("a = 1"), inputs().group("g")))
+        {
+            assertCode(ErrorCode.CONFIGURATION_INVALID, () -> client.addService("s", refused, new CountingService()));
+        }
+    }
+
+    private static Subscription valueInputs()
+    {
+        return new Subscription().topic("prices").keys("fx.*.USD").fromLastValues().topic("orders").fromLatest();
+    }
+
+    private static OutgoingMessage price(final int queueId, final String key, final String text)
+    {
+        return message(queueId, text).keys(bytes(key), 0, key.length());
+    }
+
     private static Subscription inputs()
     {
         return new Subscription().topic("orders");
@@ -1017,7 +1094,12 @@ class ServiceTest extends ClientFixture
 
     private ServiceInstance start(final Service service)
     {
-        final ServiceInstance instance = client.addService(NAMES.service(), inputs(), service);
+        return start(service, inputs());
+    }
+
+    private ServiceInstance start(final Service service, final Subscription inputs)
+    {
+        final ServiceInstance instance = client.addService(NAMES.service(), inputs, service);
         running.add(instance);
         await(() -> Role.STARTING != instance.role());
         return instance;

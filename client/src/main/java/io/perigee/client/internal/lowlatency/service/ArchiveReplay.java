@@ -14,6 +14,7 @@ import io.perigee.protocol.ServiceNames;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -72,7 +73,7 @@ public final class ArchiveReplay
                 }
                 else if (names.progress().equals(reader.topic) && ServiceNames.MANIFEST_QUEUE == message.queueId())
                 {
-                    tryLoad(message, chunks, firstPosition);
+                    tryLoad(message, reader.position, chunks, firstPosition);
                 }
             }
         }
@@ -83,20 +84,46 @@ public final class ArchiveReplay
     }
 
     private void tryLoad(
-        final RecordView message, final Map<Integer, ByteArrayOutputStream> chunks, final long firstPosition)
+        final RecordView message,
+        final long position,
+        final Map<Integer, ByteArrayOutputStream> chunks,
+        final long firstPosition)
     {
         manifest = Manifest.decode(message.buffer(), message.bodyOffset(), message.bodyLength());
         final ByteArrayOutputStream stored = null == manifest ? null : chunks.remove(manifest.id());
         // The first snapshot of a service precedes its inputs, so an archive can have all of them and nothing older.
-        if (null != stored && 0 == manifest.inputs().tailLength() &&
-            (0 == message.queueOffset() || manifest.bookmark().position() >= firstPosition))
+        if (null != stored && (0 == message.queueOffset() ||
+            0 == manifest.inputs().tailLength() && manifest.bookmark().position() >= firstPosition))
         {
             final byte[] bytes = stored.toByteArray();
             if (manifest.length() == bytes.length && manifest.crc() == Manifest.crcOf(bytes, bytes.length))
             {
                 decompresses = setup.inputs().decompressesOr(0 != (Manifest.DECOMPRESSES & message.userFlag()));
-                state = new StateMachine(setup).load(bytes, bytes.length);
+                state = new StateMachine(setup).load(bytes, manifest.stateLength());
+                applyFirstValues(new SnapshotTail(setup, manifest, bytes, decompresses), position);
             }
+        }
+    }
+
+    /** @param position of the manifest in the archive, which stands for these inputs there. */
+    private void applyFirstValues(final SnapshotTail values, final long position)
+    {
+        final List<Integer> topicIds = manifest.inputs().topics().stream().map(Manifest.Topic::topicId).toList();
+        final List<String> topics = setup.topicNames();
+        if (values.hasNext() && setup.topicsHash() != manifest.topicsHash())
+        {
+            throw setup.failure(ErrorCode.CONFIGURATION_INVALID, "had other input topics than " + topics, null);
+        }
+        while (values.hasNext() && null == state.failure())
+        {
+            final RecordView value = values.next();
+            inputPositions.put(value.position(), position);
+            inputCount++;
+            values.deliver(value, topics.get(topicIds.indexOf(value.topicId())), state::apply);
+        }
+        if (null != state.failure())
+        {
+            throw state.failure();
         }
     }
 

@@ -90,7 +90,8 @@ final class Replica implements AutoCloseable
         decompresses = setup.inputs().decompressesOr(snapshot.decompresses());
         warnsOfCompression = setup.inputs().decompressesOr(true);
         state = new StateMachine(setup).load(snapshot.bytes(), snapshot.manifest().stateLength());
-        tail = 0 == snapshot.manifest().inputs().tailLength() ? null : new SnapshotTail(setup, snapshot, decompresses);
+        tail = 0 == snapshot.manifest().inputs().tailLength() ? null :
+            new SnapshotTail(setup, snapshot.manifest(), snapshot.bytes(), decompresses);
         outputs = state.outputs();
         loaded = snapshot.manifest();
         loadedTerm = new ConfirmedTerm(snapshot.nextManifest().logId(), snapshot.nextManifest().term());
@@ -330,12 +331,11 @@ final class Replica implements AutoCloseable
     private void onTailRecord(final RecordView record)
     {
         final String topic = inputs.topic(record.topicId());
-        final RecordView input = null == topic ? null : tail.select(record, topic);
-        if (null != input)
+        if (null != topic)
         {
-            onInput(input);
+            tail.deliver(record, topic, this::onInput);
         }
-        else if (null == topic && ProgressLayout.FORMAT == record.userFlag() &&
+        else if (ProgressLayout.FORMAT == record.userFlag() &&
             progress.read(record.buffer(), record.bodyOffset(), record.bodyLength()))
         {
             onTailStep(record.queueOffset());
@@ -379,7 +379,11 @@ final class Replica implements AutoCloseable
 
     private void onInput(final RecordView input)
     {
-        final String topic = inputs.topic(input.topicId());
+        onInput(input, inputs.topic(input.topicId()));
+    }
+
+    private void onInput(final RecordView input, final String topic)
+    {
         if (ticksTopic.equals(topic))
         {
             state.apply(input, null);

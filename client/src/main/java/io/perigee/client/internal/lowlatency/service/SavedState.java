@@ -74,6 +74,15 @@ final class SavedState extends OutputStream
         return new UnsafeBuffer(pages.get(offset / PAGE_LENGTH), start, Math.min(PAGE_LENGTH - start, length - offset));
     }
 
+    SavedState copy()
+    {
+        final SavedState copy = new SavedState(2L * maxLength);
+        pages.forEach((page) -> copy.pages.add(page.clone()));
+        copy.length = length;
+
+        return copy;
+    }
+
     int crc()
     {
         final CRC32C sum = new CRC32C();

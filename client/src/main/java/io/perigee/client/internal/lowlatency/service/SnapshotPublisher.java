@@ -62,12 +62,34 @@ final class SnapshotPublisher
         beginChunks();
     }
 
-    /** The initial state. Only one instance succeeds, and so decides the first input for all. */
+    /**
+     * The initial state. Only one instance succeeds, and so decides the first input for all.
+     *
+     * @param values null unless they are the first inputs. They become the tail of the snapshot.
+     */
     static SnapshotPublisher first(
-        final ServiceSetup setup, final ServicePublisher publisher, final Subscriber inputs, final SavedState bytes)
+        final ServiceSetup setup,
+        final ServicePublisher publisher,
+        final Subscriber inputs,
+        final SavedState state,
+        final FirstValues values)
     {
-        return new SnapshotPublisher(
-            setup, publisher, null, inputs.bookmark(), setup.manifestInputs(inputs), ConfirmedTerm.of(inputs), bytes);
+        final SavedState bytes = null == values ? state : state.copy();
+        try
+        {
+            if (null != values)
+            {
+                values.appendTo(bytes);
+            }
+        }
+        catch (final IllegalStateException ex)
+        {
+            throw setup.failure(ErrorCode.SERVICE_FAILED, "cannot save its last values: " + ex.getMessage(), ex);
+        }
+
+        return new SnapshotPublisher(setup, publisher, null, inputs.bookmark(),
+            new Manifest.Inputs(bytes.length() - state.length(), false, setup.manifestInputs(inputs).topics()),
+            ConfirmedTerm.of(inputs), bytes);
     }
 
     static SnapshotPublisher of(final ServiceSetup setup, final ServicePublisher publisher, final Replica replica)

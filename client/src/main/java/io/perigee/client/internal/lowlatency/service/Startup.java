@@ -19,6 +19,8 @@ import io.perigee.protocol.ServiceNames;
 import io.perigee.protocol.access.Right;
 import org.agrona.CloseHelper;
 
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.Function;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -34,6 +36,8 @@ final class Startup implements AutoCloseable
     private static final int MAX_REMOVED_RETRIES = 20;
     /** After this time a topic of a new service counts as removed, and not as unknown to a NameServer. */
     private static final long MISSING_NS = MILLISECONDS.toNanos(3_000);
+    private static final Set<ErrorCode> LOG_CHANGES = EnumSet.of(ErrorCode.BOOKMARK_LOST, ErrorCode.BOOKMARK_EXPIRED,
+        ErrorCode.BOOKMARK_OF_OTHER_LOG, ErrorCode.PERIOD_INCOMPLETE, ErrorCode.TOPIC_DELETED);
 
     private final ServiceSetup setup;
     private final ServiceNames names;
@@ -49,6 +53,8 @@ final class Startup implements AutoCloseable
     private Queues queues;
     private ServicePublisher publisher;
     private SavedState initialState;
+    /** Null unless a new service starts from last values. */
+    private FirstValues values;
     private SnapshotPublisher writer;
     private SnapshotReader reader;
     /** Null unless the last reader was interrupted. */
@@ -66,7 +72,7 @@ final class Startup implements AutoCloseable
 
     private enum Stage
     {
-        LOCATING, QUERYING, FOUNDING, READING
+        LOCATING, QUERYING, COLLECTING, FOUNDING, READING
     }
 
     private record Queues(QueueOffsets manifests, QueueOffsets progress)
@@ -112,7 +118,7 @@ final class Startup implements AutoCloseable
         {
             case LOCATING -> locate();
             case QUERYING -> query(nowNs);
-            case FOUNDING -> found(nowNs);
+            case COLLECTING, FOUNDING -> foundOrRepeat(nowNs);
             case READING -> read(nowNs);
         };
     }
@@ -138,6 +144,7 @@ final class Startup implements AutoCloseable
         return switch (stage)
         {
             case LOCATING, FOUNDING -> null == probe ? ErrorCode.OK : probe.fault();
+            case COLLECTING -> values.subscriber().fault();
             case QUERYING -> null == session ? ErrorCode.OK :
                 null == refusal || session.connection().isRefused() ? session.connection().fault() : refusal.code();
             case READING -> null == reader ? ErrorCode.OK : reader.fault();
@@ -146,9 +153,9 @@ final class Startup implements AutoCloseable
 
     String faultDetail()
     {
-        if (null != probe)
+        if (null != probe || Stage.COLLECTING == stage)
         {
-            return probe.faultDetail();
+            return (null == probe ? values.subscriber() : probe).faultDetail();
         }
         if (null != refusal && refusal.code() == fault())
         {
@@ -170,7 +177,7 @@ final class Startup implements AutoCloseable
         {
             session.connection().close();
         }
-        CloseHelper.close(reader);
+        CloseHelper.closeAll(reader, values);
         probe = null;
         session = null;
         query = null;
@@ -182,12 +189,15 @@ final class Startup implements AutoCloseable
     {
         close();
         stage = next;
+        values = Stage.FOUNDING == next ? values : null;
         switch (next)
         {
             case LOCATING -> probe = setup.subscribe(setup.selection(broker).fromLatest());
             case QUERYING ->
                 session = new CallSession(setup.context(), broker, Connection.MASTER, () -> {}, (ended) -> {});
-            case FOUNDING -> probe = setup.subscribe(setup.firstInputs(broker));
+            case COLLECTING -> values = new FirstValues(setup, broker);
+            case FOUNDING -> probe = setup.subscribe(
+                setup.firstInputs(broker, null == values ? setup.inputs().bookmark() : values.bookmark()));
             case READING ->
             {
                 reader =
@@ -243,7 +253,7 @@ final class Startup implements AutoCloseable
                 publisher.refreshTopics();
             }
             completeNs = nowNs;
-            enter(Stage.FOUNDING);
+            enter(null == setup.valueSelection(broker) ? Stage.FOUNDING : Stage.COLLECTING);
         }
         else
         {
@@ -307,6 +317,43 @@ final class Startup implements AutoCloseable
         return Call.done(result.ifDenied(session.connection().needs(Right.READ, topic)).about(topic));
     }
 
+    /** No instance has applied the last values yet, so a log that has changed meanwhile only needs new ones. */
+    private int foundOrRepeat(final long nowNs)
+    {
+        try
+        {
+            return Stage.COLLECTING == stage ? collect(nowNs) : found(nowNs);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (null == values || !LOG_CHANGES.contains(ex.code()))
+            {
+                throw ex;
+            }
+
+            return repeat(nowNs);
+        }
+    }
+
+    private int repeat(final long nowNs)
+    {
+        retryNs = nowNs + RETRY_NS;
+        enter(Stage.QUERYING);
+        return 1;
+    }
+
+    private int collect(final long nowNs)
+    {
+        final int count = values.poll();
+        if (null != values.bookmark())
+        {
+            completeNs = nowNs;
+            enter(Stage.FOUNDING);
+        }
+
+        return count;
+    }
+
     private int found(final long nowNs)
     {
         if (null == writer)
@@ -324,7 +371,11 @@ final class Startup implements AutoCloseable
             {
                 return 0;
             }
-            writer = SnapshotPublisher.first(setup, publisher, probe, initialState);
+            if (null != values && !values.fit(probe))
+            {
+                return repeat(nowNs);
+            }
+            writer = SnapshotPublisher.first(setup, publisher, probe, initialState, values);
         }
 
         final int workCount = writer.poll(nowNs);
