@@ -52,7 +52,8 @@ final class ProductionCode
         "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
         "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
         "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap",
-        "lowlatency.admin.KeyMoveCheck", "shared.warmup.PolledTraffic", "shared.warmup.WarmUpTime"))
+        "lowlatency.admin.KeyMoveCheck", "shared.warmup.PolledTraffic", "shared.warmup.WarmUpTime",
+        "shared.Pace", "shared.TopicFilter", "lowlatency.publish.DefaultPublisher"))
         .as("shared types of the client");
 
     /** Further ones for the gateway: the client's calls, send queue, pull stream and message formats. */
@@ -153,7 +154,7 @@ final class ProductionCode
         "Broker", "BrokerTopics", "config.BrokerContext", "state.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
         "latency.StageHistogram", "FlushMode", "config.AuditEvent", "access.PolicyTable", "state.StoredPolicy",
-        "config.RowCost", "ServiceMonitor", "status.ReaderGaps"))
+        "config.RowCost", "ServiceMonitor", "status.ReaderGaps", "filter.SqlFilter", "filter.InvalidFilterException"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */

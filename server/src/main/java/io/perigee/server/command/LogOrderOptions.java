@@ -1,90 +1,83 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Bookmark;
-import io.perigee.client.PerigeeClient;
-import io.perigee.client.PerigeeException;
-import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.server.command.message.SubscriptionReporter;
-import io.perigee.server.terminal.Terminal;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
-import java.time.Duration;
-
-/** Arguments of {@code perigee sub} that read several topics in the order of the log. */
+/** Arguments of the verbs that can read several topics in the order of the log. */
 final class LogOrderOptions
 {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(
-        names = "--log-order",
-        description = "Read TOPIC, which may be a list such as orders,prices, in the order of the broker's log. " +
-            "Prints a bookmark to stderr at the end.")
-    private boolean isInLogOrder;
+    @Option(names = "--from-bookmark", paramLabel = "B", description = "Read in log order, and continue at a bookmark.")
+    private String start;
 
-    @Option(names = "--from-bookmark", paramLabel = "B", description = "Like --log-order, and continue at a bookmark.")
-    private String bookmark;
+    @Option(names = "--until-bookmark", paramLabel = "B", description = "Read in log order, and end at a bookmark.")
+    private String end;
 
     @Option(names = "--broker", paramLabel = "NAME", description = "Broker to read in log order, if there are several.")
     private String broker = "";
 
-    /** Whether the command reads in log order. Throws if other options contradict that. */
-    boolean check(final ReadOptions read)
+    private boolean isChosen;
+    private boolean needsOneBroker;
+
+    /**
+     * Throws if other options contradict log order, or need it.
+     *
+     * @param isWanted      whether the verb or another option asks for log order.
+     * @param mergesBrokers whether the verb reads the logs of several brokers.
+     */
+    void check(final ReadOptions read, final boolean isWanted, final boolean mergesBrokers)
     {
-        final boolean isChosen = isInLogOrder || null != bookmark;
+        final boolean hasBookmark = null != start || null != end;
+        isChosen = isWanted || hasBookmark;
+        needsOneBroker = hasBookmark || isChosen && !mergesBrokers;
         refuseIf(!isChosen && !broker.isEmpty(), "--broker needs --log-order");
-        refuseIf(!isChosen && read.topic().contains(","), "a list of topics needs --log-order");
-        refuseIf(null != bookmark && isMatched("--from"), "--from-bookmark does not go with --from");
+        refuseIf(!isChosen && read.topics().size() > 1, "a list of topics needs --log-order");
+        refuseIf(read.topics().stream().distinct().count() < read.topics().size(), "the list names a topic twice");
+        refuseIf(null != start && isMatched("--from"), "--from-bookmark does not go with --from");
+        refuseIf(null != end && isMatched("--until"), "--until-bookmark does not go with --until");
         refuseIf(isChosen && isMatched("--group"), "--log-order does not go with --group: use --from-bookmark");
-        refuseIf(isChosen && !read.hasOnlyEnds(), "--log-order takes only --from earliest or latest, and --until end");
+        refuseIf(isChosen && isMatched("--watch-stdin"), "--log-order does not go with --watch-stdin: use --key");
+    }
+
+    boolean isChosen()
+    {
         return isChosen;
     }
 
-    LogOrderSource open(final Terminal terminal, final PerigeeClient perigee, final ReadOptions read)
+    boolean needsOneBroker()
     {
-        final Bookmark start = null == bookmark ? null : Bookmark.parse(bookmark);
-        long endPosition = LogOrderSource.NO_END;
-        if (isMatched("--until"))
-        {
-            try (Subscriber atEnd = connect(perigee, subscription(read).fromLatest()))
-            {
-                endPosition = atEnd.bookmarkPosition();
-            }
-        }
-
-        final SubscriptionReporter reporter = new SubscriptionReporter(terminal.err(), "");
-        return new LogOrderSource(connect(perigee, subscription(read).from(start).listener(reporter)), endPosition);
+        return needsOneBroker;
     }
 
-    private Subscription subscription(final ReadOptions read)
+    boolean hasEnd()
     {
-        final Subscription subscription = new Subscription().inLogOrder().broker(broker).decompress(false);
-        for (final String topic : read.topic().split(",", -1))
-        {
-            read.select(subscription.topic(topic));
-        }
-        return subscription;
+        return null != end;
     }
 
-    private static Subscriber connect(final PerigeeClient perigee, final Subscription subscription)
+    /** Empty unless it is named. */
+    String broker()
     {
-        final Subscriber subscriber = perigee.addSubscriber(subscription);
-        try
+        return broker;
+    }
+
+    /** A subscriber that must have the only broker names none, so that it reports a further one. */
+    Subscription apply(final Subscription subscription, final String found)
+    {
+        subscription.broker(needsOneBroker ? broker : found);
+        if (null != end)
         {
-            subscriber.awaitConnected(CONNECT_TIMEOUT);
-            return subscriber;
+            subscription.until(Bookmark.parse(end));
         }
-        catch (final PerigeeException ex)
-        {
-            subscriber.close();
-            throw TopicErrors.explain(ex, perigee, subscriber.faultDetail());
-        }
+
+        return isChosen ? subscription.from(null == start ? null : Bookmark.parse(start)) : subscription;
     }
 
     private boolean isMatched(final String option)
@@ -97,6 +90,23 @@ final class LogOrderOptions
         if (isRefused)
         {
             throw new ParameterException(spec.commandLine(), text);
+        }
+    }
+
+    /** Parses a factor; max is infinite. */
+    static final class SpeedConverter implements ITypeConverter<Double>
+    {
+        @Override
+        public Double convert(final String text)
+        {
+            final double factor = "max".equals(text) ? Double.POSITIVE_INFINITY :
+                text.matches("\\d{1,9}(\\.\\d{1,9})?x?") ? Double.parseDouble(text.replace("x", "")) : 0;
+            if (0 == factor)
+            {
+                throw new TypeConversionException("'" + text + "' is not a speed like 1x, 10x, 0.5x or max");
+            }
+
+            return factor;
         }
     }
 }

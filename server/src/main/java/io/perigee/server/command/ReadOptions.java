@@ -3,17 +3,14 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.server.command.admin.BrokerAdmins;
-import io.perigee.server.command.admin.PlaceCheck;
 import io.perigee.server.command.message.GainedBrokers;
+import io.perigee.server.command.message.SqlCondition;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.message.TypedPatterns;
-import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Place;
 import io.perigee.server.terminal.PlaceParser;
 import io.perigee.server.terminal.Terminal;
@@ -30,25 +27,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Arguments of verbs that read a part of a topic.
+ * Arguments of verbs that read a part of a topic, or of several in log order.
  */
 final class ReadOptions
 {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    /** In place of a time: the end of the stored messages. */
+    private static final Instant LATEST = Instant.MAX;
     private static final long LAST_ATTEMPT_NS = Duration.ofSeconds(1).toNanos();
 
-    private Set<String> brokerNames;
+    private TopicPlaces places;
     private final List<SubscriptionReporter> reporters = new ArrayList<>();
-    private boolean isBrokerMissing;
     private boolean readsLastValues;
     private boolean conflates;
     private boolean changesKeys;
@@ -56,7 +51,7 @@ final class ReadOptions
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic to read; it must exist.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic to read; in log order also a list.")
     private String topic;
 
     @Option(
@@ -68,7 +63,7 @@ final class ReadOptions
     @Option(
         names = "--until", paramLabel = "end|TIME", converter = EndConverter.class,
         description = "Exit after the messages that were stored before the command started, or before a time.")
-    private Long untilMs;
+    private Instant until;
 
     @Option(names = "--queue", paramLabel = "N", description = "Read only this queue; repeatable.")
     private List<Integer> queueIds = List.of();
@@ -78,7 +73,7 @@ final class ReadOptions
 
     @Option(
         names = {"--key", "--keys"}, paramLabel = "PATTERN",
-        description = "Read only this key, or those with a prefix such as 'eq.XNAS.>'; repeatable.")
+        description = "Read only this key, or those of a pattern such as 'fx.*.USD' or 'eq.>'; repeatable.")
     private List<String> keys = List.of();
 
     @Option(
@@ -86,20 +81,15 @@ final class ReadOptions
         description = "Read only messages whose properties meet this condition, such as \"qty > 100\".")
     private String sql;
 
-    String topic()
+    List<String> topics()
     {
-        return topic;
+        return List.of(topic.split(",", -1));
     }
 
     /** Whether {@link #open} has started without a broker. */
     boolean isBrokerMissing()
     {
-        return isBrokerMissing;
-    }
-
-    boolean hasEnd()
-    {
-        return null != untilMs;
+        return places.isBrokerMissing();
     }
 
     boolean hasSkipped()
@@ -109,7 +99,7 @@ final class ReadOptions
 
     boolean areBrokersNamed()
     {
-        return brokerNames.size() > 1 || isBrokerMissing;
+        return places.brokers().size() > 1 || isBrokerMissing();
     }
 
     void check(final boolean hasGroup)
@@ -118,10 +108,9 @@ final class ReadOptions
         {
             throw new ParameterException(spec.commandLine(), "--queue is at least 0, not " + queueIds);
         }
-        if (null != from.time() && null != untilMs && from.time().toEpochMilli() > untilMs)
+        if (null != from.time() && null != until && from.time().isAfter(until))
         {
-            throw new ParameterException(spec.commandLine(),
-                "--from " + from.time() + " is after --until " + Instant.ofEpochMilli(untilMs));
+            throw new ParameterException(spec.commandLine(), "--from " + from.time() + " is after --until " + until);
         }
         if (hasGroup && from.lastCount() > 0)
         {
@@ -134,7 +123,7 @@ final class ReadOptions
     void fromLastValues(final boolean isConflated)
     {
         if (spec.commandLine().getParseResult().hasMatchedOption("--from") ||
-            null != untilMs && TopicReader.NEVER != untilMs)
+            null != until && !LATEST.equals(until))
         {
             throw new ParameterException(
                 spec.commandLine(), "--last-values and --conflate go with neither --from nor --until TIME");
@@ -146,100 +135,106 @@ final class ReadOptions
     /** Read by a watch list, even if it starts empty. */
     void changeKeys(final boolean hasGroup)
     {
-        if (hasGroup || null != untilMs)
+        if (hasGroup || null != until)
         {
             throw new ParameterException(spec.commandLine(), "--watch-stdin goes with neither --group nor --until");
         }
         changesKeys = true;
     }
 
-    /** Read no messages that are stored from now on. */
-    void limitToStored()
+    /** Read no messages that are stored from now on. Returns false if that precedes the time of the end. */
+    boolean limitToStored()
     {
-        untilMs = null == untilMs || untilMs > System.currentTimeMillis() ? TopicReader.NEVER : untilMs;
+        final boolean isFuture = null != until && !LATEST.equals(until) && until.isAfter(Instant.now());
+        until = null == until || isFuture ? LATEST : until;
+
+        return !isFuture;
     }
 
     /**
-     * Connect to all brokers of the topic that answer. The reader adds the silent ones when they answer, unless it
+     * Connect to all brokers of the topics that answer. The reader adds the silent ones when they answer, unless it
      * needs their offsets for its start or end.
      *
      * @param settings completes the subscription of each broker.
      */
-    TopicReader open(final Terminal terminal, final PerigeeClient perigee, final UnaryOperator<Subscription> settings)
+    TopicReader open(
+        final Terminal terminal,
+        final PerigeeClient perigee,
+        final LogOrderOptions order,
+        final UnaryOperator<Subscription> settings)
     {
         final long startMs = System.currentTimeMillis();
         keys.forEach((pattern) -> TypedPatterns.warn(pattern, terminal.err()));
-        final Map<String, Subscriber> subscribers = new TreeMap<>();
-        final TopicReader reader = new TopicReader(topic, subscribers);
-        try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
+        places = new TopicPlaces(perigee, terminal, from, queueIds);
+        topics().forEach((name) -> places.add(name, order.broker(), order.needsOneBroker(), readsLastValues));
+        final TopicReader reader = new TopicReader(topics(), null != until || order.hasEnd());
+        final BiFunction<String, Subscription, SubscriptionReporter> add = (broker, subscription) ->
         {
-            brokerNames = brokers.areSeveral() ?
-                brokers.request((admin) -> admin.describeTopic(topic)).keySet() : Set.copyOf(brokers.names());
-            new PlaceCheck(brokers, topic, queueIds).check(from);
-            final Map<TopicReader.Queue, Long> starts = from.lastCount() > 0 ? offsets(brokers, this::start) : Map.of();
-            if (readsLastValues &&
-                brokers.request((admin) -> admin.describeLastValues(topic).maxKeys()).containsValue(0))
+            final SubscriptionReporter reporter = addReporter(terminal, reader, broker);
+            reader.add(broker, perigee.addSubscriber(
+                settings.apply(order.apply(subscription, broker).listener(reporter))));
+            return reporter;
+        };
+
+        try
+        {
+            places.brokers().forEach((broker) -> add.apply(broker, subscription(broker, order.isChosen())));
+            connect(perigee, reader.subscribers());
+            if (null == until && !order.isChosen())
             {
-                throw new PerigeeException(ErrorCode.LAST_VALUES_NOT_KEPT, topic);
+                for (final String broker : from.lastCount() <= 0 ? places.silent() : Set.<String>of())
+                {
+                    add.apply(broker, lateSubscription(startMs)).onSilentAtStart();
+                }
+                reader.follow(new GainedBrokers(perigee.context(), topic, reader.brokers(),
+                    (broker) -> add.apply(broker, lateSubscription(startMs))));
             }
-            limit(reader, perigee, brokers);
-            isBrokerMissing = ExitCode.OK != brokers.report(terminal);
-            for (final String broker : brokerNames)
-            {
-                subscribers.put(broker, perigee.addSubscriber(
-                    settings.apply(subscription().broker(broker).listener(addReporter(terminal, reader, broker)))));
-            }
-            connect(perigee, subscribers.values());
-            starts.forEach(reader::seek);
-            for (final String broker : null == untilMs && from.lastCount() <= 0 ? brokers.silent() : Set.<String>of())
-            {
-                final SubscriptionReporter reporter = addReporter(terminal, reader, broker);
-                reporter.onSilentAtStart();
-                subscribers.put(broker,
-                    perigee.addSubscriber(settings.apply(lateSubscription(startMs).broker(broker).listener(reporter))));
-            }
-            if (null == untilMs)
-            {
-                reader.follow(new GainedBrokers(perigee.context(), topic, subscribers.keySet(), (broker) ->
-                    subscribers.put(broker, perigee.addSubscriber(settings.apply(
-                    lateSubscription(startMs).broker(broker).listener(addReporter(terminal, reader, broker)))))));
-            }
+
             return reader;
         }
         catch (final RuntimeException ex)
         {
             reader.close();
-            throw ex instanceof PerigeeException failure ? TopicErrors.explain(failure, perigee, topic) : ex;
+            throw ex;
         }
-    }
-
-    /** Whether the start and the end, if there is one, are ends of the topic. */
-    boolean hasOnlyEnds()
-    {
-        return null == from.time() && from.offset() < 0 && from.lastCount() <= 0 &&
-            (null == untilMs || TopicReader.NEVER == untilMs);
     }
 
     boolean hasFilter()
     {
-        return hasSqlOrKeys() || !tags.isEmpty();
+        return null != sql || !keys.isEmpty() || !tags.isEmpty();
     }
 
-    boolean hasSqlOrKeys()
-    {
-        return null != sql || !keys.isEmpty();
-    }
-
+    /** Of a single topic, with the same start in each queue. */
     Subscription subscription()
     {
-        return select(new Subscription().decompress(false).topic(topic));
+        return select(new Subscription().decompress(false).topic(topic), false);
+    }
+
+    private Subscription subscription(final String broker, final boolean isInLogOrder)
+    {
+        final Subscription subscription = new Subscription().decompress(false);
+        for (final String name : places.topics(broker))
+        {
+            select(subscription.topic(name), isInLogOrder);
+            if (from.lastCount() > 0)
+            {
+                subscription.topics().getLast().startAtOffsets(places.startOffsets(broker, name));
+            }
+        }
+
+        return null == until ? subscription :
+            LATEST.equals(until) ? subscription.untilLatest() : subscription.untilTime(until);
     }
 
     /** Apply the filters and the start to the last topic of a subscription. */
-    Subscription select(final Subscription subscription)
+    private Subscription select(final Subscription subscription, final boolean isInLogOrder)
     {
         queueIds.forEach(subscription::queue);
-        if (null != sql)
+        if (null != sql && isInLogOrder)
+        {
+            subscription.topics().getLast().condition(new SqlCondition(sql));
+        }
+        else if (null != sql)
         {
             subscription.sql(sql);
         }
@@ -255,7 +250,7 @@ final class ReadOptions
         }
         if (null != from.time())
         {
-            return subscription.fromTime(from.time().toEpochMilli());
+            return subscription.fromTime(from.time());
         }
         return Admin.EARLIEST == from.offset() ? subscription.fromEarliest() :
             Admin.LATEST == from.offset() ? subscription.fromLatest() : subscription.fromOffset(from.offset());
@@ -274,67 +269,6 @@ final class ReadOptions
             new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : "").of(reader, broker);
         reporters.add(reporter);
         return reporter;
-    }
-
-    private void limit(final TopicReader reader, final PerigeeClient perigee, final BrokerAdmins brokers)
-    {
-        if (null == untilMs)
-        {
-            return;
-        }
-
-        if (readsLastValues)
-        {
-            reader.endAfterSnapshots(offsets(brokers, this::end).keySet());
-            return;
-        }
-        if (TopicReader.NEVER == untilMs || untilMs <= System.currentTimeMillis())
-        {
-            reader.endAt(offsets(brokers, this::end));
-            return;
-        }
-        reader.endAt(untilMs, () ->
-        {
-            try (BrokerAdmins later = new BrokerAdmins(brokerNames, perigee::admin))
-            {
-                final Map<TopicReader.Queue, Long> ends = offsets(later, this::end);
-                later.checkAllAnswered("the time of --until has come");
-                return ends;
-            }
-        });
-    }
-
-    private Map<TopicReader.Queue, Long> offsets(
-        final BrokerAdmins brokers, final BiFunction<Admin, Integer, Long> lookup)
-    {
-        final Map<TopicReader.Queue, Long> offsets = new HashMap<>();
-        brokers.request((admin) ->
-        {
-            final Map<Integer, Long> ofBroker = new HashMap<>();
-            final int queueCount = admin.describeTopic(topic).queueCount();
-            for (int queueId = 0; queueId < queueCount; queueId++)
-            {
-                if (queueIds.isEmpty() || queueIds.contains(queueId))
-                {
-                    ofBroker.put(queueId, lookup.apply(admin, queueId));
-                }
-            }
-            return ofBroker;
-        }).forEach((broker, ofBroker) ->
-            ofBroker.forEach((queueId, offset) -> offsets.put(new TopicReader.Queue(broker, queueId), offset)));
-        return offsets;
-    }
-
-    private long start(final Admin admin, final int queueId)
-    {
-        final QueueOffsets offsets = admin.queueOffsets(topic, queueId);
-        return Math.max(offsets.minOffset(), offsets.maxOffset() - from.lastCount());
-    }
-
-    private long end(final Admin admin, final int queueId)
-    {
-        return TopicReader.NEVER == untilMs ?
-            admin.queueOffsets(topic, queueId).maxOffset() : admin.searchOffset(topic, queueId, untilMs).queueOffset();
     }
 
     /** All at once: a group takes its start from the answers of all brokers. */
@@ -368,14 +302,16 @@ final class ReadOptions
         }
         catch (final PerigeeException ex)
         {
+            final String name =
+                topics().contains(subscriber.faultDetail()) ? subscriber.faultDetail() : topics().get(0);
             if (ErrorCode.QUEUE_NOT_FOUND != ex.code())
             {
-                throw ex;
+                throw TopicErrors.explain(ex, perigee, name);
             }
             try (Admin admin = perigee.admin())
             {
                 throw TopicErrors.noSuchQueue(
-                    topic, Collections.max(queueIds), admin.describeTopic(topic).queueCount());
+                    name, Collections.max(queueIds), admin.describeTopic(name).queueCount());
             }
         }
     }
@@ -390,16 +326,14 @@ final class ReadOptions
         }
     }
 
-    /**
-     * Parses a time in milliseconds since the epoch; the end of the topic is {@link TopicReader#NEVER}.
-     */
-    static final class EndConverter implements ITypeConverter<Long>
+    /** Parses the value of {@code --until}. */
+    static final class EndConverter implements ITypeConverter<Instant>
     {
         @Override
-        public Long convert(final String text)
+        public Instant convert(final String text)
         {
             return PlaceParser.named(text).filter(Place.LATEST::equals).isPresent() ?
-                TopicReader.NEVER : PlaceParser.local().endTime(text, "end, or ").toEpochMilli();
+                LATEST : PlaceParser.local().endTime(text, "end, or ");
         }
     }
 }

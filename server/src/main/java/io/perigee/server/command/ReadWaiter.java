@@ -40,6 +40,12 @@ final class ReadWaiter
         idle(workCount, true);
     }
 
+    /** @param maxSleepNs until work is due without a frame; 0 to spin. */
+    void idleAtMost(final int workCount, final long maxSleepNs)
+    {
+        waiter.idle(0 == maxSleepNs ? 1 : workCount, WaitPlan.CLIENT, doorbell, Math.min(maxSleepNs, sleepNs));
+    }
+
     /** @param maySleep false while work can come without a frame for this client. */
     void idle(final int workCount, final boolean maySleep)
     {

@@ -6,7 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.message.WatchInput;
-import io.perigee.server.command.print.MessageFormat;
+import io.perigee.server.command.print.MessageLayout;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
@@ -33,7 +33,8 @@ import java.util.concurrent.Callable;
     footer = {
         "",
         "Exits with 0 after --count messages, with 3 when it ends with fewer or before the end of --until, when a",
-        "broker of the topic did not answer, or when messages are missing because they were damaged or removed."})
+        "broker of the topic did not answer, when messages are missing because they were damaged or removed, or when",
+        "--schema cannot decode a body."})
 final class SubCommand implements Callable<Integer>
 {
     private static final int POLL_LIMIT = 512;
@@ -53,6 +54,20 @@ final class SubCommand implements Callable<Integer>
 
     @Mixin
     private LogOrderOptions logOrder;
+
+    @Mixin
+    private PrintOptions print;
+
+    @Option(
+        names = "--log-order",
+        description = "Read TOPIC, which may be a list such as orders,prices, in the order of the broker's log. " +
+            "Prints a bookmark to stderr at the end.")
+    private boolean isInLogOrder;
+
+    @Option(
+        names = "--speed", paramLabel = "SPEED", converter = LogOrderOptions.SpeedConverter.class,
+        description = "Like --log-order, with the stored spacing at a speed such as 1x or 10x.")
+    private Double speed;
 
     @Option(
         names = "--group", paramLabel = "G",
@@ -75,15 +90,6 @@ final class SubCommand implements Callable<Integer>
 
     @Option(names = "--fail-on-damage", description = "Exit with 3 if a message was skipped, also with --skip-gaps.")
     private boolean failsOnDamage;
-
-    @Option(names = "--raw", description = "Print only the bodies, each with a newline.")
-    private boolean isRaw;
-
-    @Option(
-        names = {"-f", "--format"}, paramLabel = "FORMAT", converter = MessageFormat.Converter.class,
-        description = "Print each message as in '%%k %%v\\n': %%v body, %%k key, %%g tag, %%h headers, %%h{NAME} one " +
-            "of them, %%t topic, %%b broker, %%p queue, %%o offset, %%d time. See docs/reference/commands.md.")
-    private MessageFormat format;
 
     @Option(
         names = "--last-values",
@@ -112,11 +118,8 @@ final class SubCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--count is at least 1, not " + count);
         }
-        if (null != format && (isRaw || client.isJson()))
-        {
-            throw new ParameterException(spec.commandLine(), "--format goes with neither --raw nor --output json");
-        }
         read.check(null != group);
+        logOrder.check(read, isInLogOrder || null != speed, false);
         if (readsChanges)
         {
             read.changeKeys(null != group);
@@ -125,18 +128,23 @@ final class SubCommand implements Callable<Integer>
         {
             read.fromLastValues(conflates);
         }
+        final MessageLayout layout = print.layout(terminal, client.isJson());
 
         final long startNs = System.nanoTime();
-        if (logOrder.check(read))
-        {
-            return consumeInLogOrder(startNs);
-        }
         try (PerigeeClient perigee = client.connect(); TopicReader reader = open(perigee);
             WatchInput changes = readsChanges ? new WatchInput(terminal.in(), terminal.err()) : null)
         {
-            final MessagePrinter printer = newPrinter(read.areBrokersNamed());
+            final MessagePrinter printer =
+                new MessagePrinter(terminal.out(), "", read.areBrokersNamed(), layout, client.isJson());
             final boolean isTaken = consume(reader, changes, printer, new ReadWaiter(perigee.context()), startNs);
-            return exitCode(reader, printer, isTaken);
+            final int exitCode = exitCode(reader, printer, isTaken);
+            // A closed output has not taken all messages before the bookmark.
+            if (isTaken && logOrder.isChosen())
+            {
+                reader.subscribers().forEach((only) -> terminal.err().println("bookmark " + only.bookmark()));
+            }
+
+            return ExitCode.OK == exitCode && print.hasUndecodedBodies() ? ExitCode.PARTIAL : exitCode;
         }
     }
 
@@ -145,16 +153,16 @@ final class SubCommand implements Callable<Integer>
     {
         if (null == group)
         {
-            return read.open(terminal, perigee, (subscription) -> subscription);
+            return read.open(terminal, perigee, logOrder, (it) -> null == speed ? it : it.speed(speed));
         }
 
         final GroupAssignment assignment = new GroupAssignment(
             "AVG", read.subscription().group(group), GroupAssignment::averagely, perigee.context().random());
         try (Admin admin = perigee.admin())
         {
-            assignment.onRoute(read.topic(), BrokerAdmins.brokers(admin, read.topic()));
+            read.topics().forEach((topic) -> assignment.onRoute(topic, BrokerAdmins.brokers(admin, topic)));
         }
-        return read.open(terminal, perigee,
+        return read.open(terminal, perigee, logOrder,
             (subscription) -> subscription.group(group).assignment(assignment).skipGaps(skipsGaps));
     }
 
@@ -186,9 +194,10 @@ final class SubCommand implements Callable<Integer>
             {
                 reader.commitExamined();
             }
-            waiter.idle(received);
+            waiter.idleAtMost(received, reader.sleepNs());
         }
-        return true;
+
+        return printer.flush();
     }
 
     /** Keeps the sessions open until the program has emptied the pipe. Returns false if it does not. */
@@ -209,34 +218,6 @@ final class SubCommand implements Callable<Integer>
         return true;
     }
 
-    private int consumeInLogOrder(final long startNs)
-    {
-        try (PerigeeClient perigee = client.connect(); LogOrderSource source = logOrder.open(terminal, perigee, read))
-        {
-            final MessagePrinter printer = newPrinter(false);
-            final ReadWaiter waiter = new ReadWaiter(perigee.context());
-            while (printer.flush() && wantsMore(printer, startNs) && !source.isAtEnd())
-            {
-                waiter.idle(source.poll(printer, (int)Math.min(POLL_LIMIT, count - printer.count())));
-            }
-
-            // A closed output has not taken all messages before the bookmark.
-            final boolean isTaken = printer.flush();
-            final int code = exitCode(printer, isTaken, source.isAtEnd());
-            if (isTaken)
-            {
-                terminal.err().println("bookmark " + source.bookmark());
-            }
-            return code;
-        }
-    }
-
-    private MessagePrinter newPrinter(final boolean areBrokersNamed)
-    {
-        return new MessagePrinter(
-            terminal.out(), read.topic(), areBrokersNamed, isRaw ? new MessageFormat("%v\n") : format, client.isJson());
-    }
-
     private boolean wantsMore(final MessagePrinter printer, final long startNs)
     {
         return printer.count() < count && !isOver(startNs) && !terminal.shutdownSignal().isRequested();
@@ -254,15 +235,15 @@ final class SubCommand implements Callable<Integer>
             terminal.err().println("the output has not taken the last messages: group " + group + " keeps them");
             return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED : ExitCode.PARTIAL;
         }
-        final int code = exitCode(printer, isTaken, reader.isAtEnd());
+        final int code = exitCodeOfEnd(reader, printer, isTaken);
         final boolean isPartial =
             read.hasSkipped() && (failsOnDamage || !skipsGaps) || reader.isWaiting() && printer.count() < count;
         return ExitCode.OK == code && isPartial ? ExitCode.PARTIAL : code;
     }
 
-    private int exitCode(final MessagePrinter printer, final boolean isTaken, final boolean isAtEnd)
+    private int exitCodeOfEnd(final TopicReader reader, final MessagePrinter printer, final boolean isTaken)
     {
-        if (printer.count() >= count && (isTaken || !read.hasEnd()))
+        if (printer.count() >= count && (isTaken || !reader.hasEnd()))
         {
             return ExitCode.OK;
         }
@@ -270,7 +251,7 @@ final class SubCommand implements Callable<Integer>
         {
             return ExitCode.INTERRUPTED;
         }
-        if (read.hasEnd() && !(isTaken && isAtEnd))
+        if (reader.hasEnd() && !(isTaken && reader.isAtEnd()))
         {
             terminal.err().println(isTaken ?
                 "--timeout has passed before the end of --until: raise it, or see 'perigee cluster health'" :

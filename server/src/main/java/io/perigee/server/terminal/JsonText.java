@@ -6,31 +6,36 @@ import java.util.Map;
 /**
  * Writes JSON. Commands start faster without a library.
  */
-public final class JsonText
+public final class JsonText implements ValueSink
 {
     private final StringBuilder text = new StringBuilder(256);
     private boolean isFirst = true;
 
+    @Override
     public JsonText beginObject()
     {
         return begin('{');
     }
 
+    @Override
     public JsonText endObject()
     {
         return end('}');
     }
 
+    @Override
     public JsonText beginArray()
     {
         return begin('[');
     }
 
+    @Override
     public JsonText endArray()
     {
         return end(']');
     }
 
+    @Override
     public JsonText name(final String name)
     {
         separate();
@@ -40,7 +45,8 @@ public final class JsonText
         return this;
     }
 
-    /** Appends a number, a boolean, a text, a map, a collection or null. Fractions have three digits. */
+    /** Fractions have three digits. */
+    @Override
     public JsonText value(final Object value)
     {
         if (value instanceof Map)
@@ -76,7 +82,7 @@ public final class JsonText
         return this;
     }
 
-    /** Appends a value that is JSON already. */
+    @Override
     public JsonText raw(final String json)
     {
         separate();
@@ -84,11 +90,13 @@ public final class JsonText
         return this;
     }
 
+    @Override
     public JsonText field(final String name, final Object value)
     {
         return name(name).value(value);
     }
 
+    @Override
     public int length()
     {
         return text.length();

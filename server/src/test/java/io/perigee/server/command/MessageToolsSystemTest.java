@@ -7,6 +7,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
@@ -303,6 +304,38 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldReadAndReplayAPeriodOfSeveralTopicsInLogOrder()
+    {
+        List.of("ticks", "deals", "ticks2", "deals2").forEach((topic) -> run("topics create " + topic));
+        run("pub ticks early --key fx.EUR.USD");
+        final Instant start = Instant.ofEpochMilli(pass(2));
+        List.of("ticks 1 --key fx.EUR.USD", "deals 2 --key fx.EUR.USD -H n=2", "ticks 3 --key fx.EUR.JPY",
+            "ticks 4 --key fx.GBP.USD").forEach((message) -> run("pub " + message));
+        final String period = " --from " + start + " --until " + Instant.ofEpochMilli(pass(2));
+        run("pub deals late --key fx.EUR.USD");
+
+        assertEquals("124", run("sub ticks,deals --speed 100x --key fx.*.USD -f %v" + period));
+        assertEquals("2", run("sub ticks,deals --log-order --sql n=2 -f %v" + period));
+        assertEquals("published 4 messages, 0 failed\n",
+            run("replay ticks,deals --to ticks2,deals2 --speed max --keep-born-times" + period));
+        assertEquals(run("sub ticks,deals --log-order -f %v,%p,%c{ns};" + period),
+            run("sub ticks2,deals2 --log-order --until end -f %v,%p,%c{ns};"));
+        assertEquals("2", run("sub deals2 --until end -f %v"));
+        assertRefused(ExitCode.USAGE, "replay ticks --to ticks2,deals2", "--to has 2 topics for 1");
+    }
+
+    @Test
+    void shouldReplayTheLastMessagesOfEachQueue()
+    {
+        List.of("topics create tail --queues 2", "topics create tail2 --queues 1", "pub tail a --queue 0",
+            "pub tail b --queue 1", "pub tail c --queue 0", "pub tail d --queue 0")
+            .forEach(MessageToolsSystemTest::run);
+
+        run("replay tail --to tail2 --from -1 --speed max");
+        assertEquals("bd", run("sub tail2 --until end -f %v"));
+    }
+
+    @Test
     void shouldCommitOnlyWhatWasPrinted() throws IOException
     {
         run("m\n".repeat(20_000), "pub piped --quiet");
@@ -338,7 +371,7 @@ class MessageToolsSystemTest
         run("topics delete deleted");
 
         assertNotEquals(ExitCode.OK, replay.get().exitCode());
-        assertTrue(replay.get().err().contains("the replay has stopped after"), replay.get().err());
+        assertTrue(replay.get().err().contains(ErrorCode.TOPIC_DELETED.label()), replay.get().err());
     }
 
     @ParameterizedTest
@@ -361,6 +394,10 @@ class MessageToolsSystemTest
         "sub t -f %v{rot13} | '%v{rot13}' is no field or escape",
         "sub t -f 100% | '%' is no field or escape",
         "sub t -f %v --raw | --format goes with neither",
+        "sub t --csv | --csv needs --schema",
+        "sub t --schema s.xml --raw | --schema goes with neither",
+        "sub t,t --log-order | names a topic twice",
+        "sub t --until end --until-bookmark 1:1:1:1 | does not go with --until",
         "replay t | missing required option: '--to=TARGET'",
         "replay t --to u --speed 0x | '0x' is not a speed"})
     void shouldRejectInvalidArguments(final String command, final String sentence)

@@ -16,6 +16,7 @@ import io.perigee.server.command.admin.TestMessage;
 import io.perigee.server.command.admin.TopicCreation;
 import io.perigee.server.command.admin.TopicQueues;
 import io.perigee.server.command.admin.TypedTag;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Place;

@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.terminal.Terminal;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Option;

@@ -5,6 +5,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.platform.address.HostNames;
 import io.perigee.platform.address.HostPort;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.metrics.HttpConnection;
 import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.metrics.HttpRequest;

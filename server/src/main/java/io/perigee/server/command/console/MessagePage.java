@@ -10,6 +10,7 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.MessageSearch;
 import io.perigee.server.command.print.MessageText;
 import io.perigee.server.command.print.QueryResultTable;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.terminal.JsonText;
 
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.RecordSearch;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.print.MessageText;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.terminal.JsonText;
 
 import java.util.ArrayList;

@@ -3,8 +3,10 @@ package io.perigee.server.command.message;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.classic.producer.RecallHandle;
+import io.perigee.client.internal.lowlatency.publish.DefaultPublisher;
 import io.perigee.client.internal.shared.OfferResults;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
@@ -45,7 +47,7 @@ public final class PublishRun
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
     private final Terminal terminal;
     private final TargetQueues queues;
-    private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
+    private final Map<Publisher, Results> results = new IdentityHashMap<>();
     private final Map<ErrorCode, Long> failedByCode = new EnumMap<>(ErrorCode.class);
     private final Set<ErrorCode> awaitedRefusals = EnumSet.noneOf(ErrorCode.class);
     private final long createdNs = System.nanoTime();
@@ -74,8 +76,7 @@ public final class PublishRun
         this.maxMessageLengthBytes = queues.connected().maxMessageLengthBytes();
         for (final TargetQueues.Broker broker : queues.brokers())
         {
-            results.put(broker, new Results(broker));
-            broker.publisher().ackHandler(results.get(broker));
+            broker.publisher().ackHandler(results.computeIfAbsent(broker.publisher(), (key) -> new Results(broker)));
         }
     }
 
@@ -95,11 +96,11 @@ public final class PublishRun
             {
                 // Prints results while the input is idle.
                 terminal.out().flush();
-                idleStrategy.idle(queues.poll());
+                idleStrategy.idle(queues.poll() + (source.isDueSoon() ? 1 : 0));
             }
             else
             {
-                send(message);
+                send(message, source.bornTimestampUs());
             }
         }
         uninterruptedNs = System.nanoTime();
@@ -122,7 +123,7 @@ public final class PublishRun
             0 == failed ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private void send(final OutgoingMessage message)
+    private void send(final OutgoingMessage message, final long bornTimestampUs)
     {
         offered++;
         areDelayed = Delay.NONE != message.delayKind();
@@ -131,9 +132,8 @@ public final class PublishRun
 
         final long startNs = System.nanoTime();
         longestLength = Math.max(longestLength, Math.min(message.bodyLength(), maxMessageLengthBytes));
-        message.queueId(message.queueId() - broker.firstIndex());
-        long result =
-            message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
+        message.topic(broker.topic()).queueId(message.queueId() - broker.firstIndex());
+        long result = offer(publisher, message, bornTimestampUs);
         while (OfferResults.isPending(result) || isBlocked(publisher, result))
         {
             if (terminal.shutdownSignal().isRequested())
@@ -158,14 +158,14 @@ public final class PublishRun
                 throw stuck(publisher);
             }
             idleStrategy.idle(queues.poll());
-            result = publisher.offer(message);
+            result = offer(publisher, message, bornTimestampUs);
         }
 
         if (result > 0)
         {
             if (isJson && !isQuiet)
             {
-                results.get(broker).bornTimestampsMs.put(result, publisher.lastBornTimestampMs());
+                results.get(publisher).bornTimestampsMs.put(result, publisher.lastBornTimestampMs());
             }
             queues.poll();
         }
@@ -173,6 +173,20 @@ public final class PublishRun
         {
             onRejected(broker, result, message.bodyLength());
         }
+    }
+
+    private long offer(final Publisher publisher, final OutgoingMessage message, final long bornTimestampUs)
+    {
+        if (message.bodyLength() > maxMessageLengthBytes)
+        {
+            return Publisher.MESSAGE_TOO_LARGE;
+        }
+        if (MessageSource.NOW != bornTimestampUs)
+        {
+            ((DefaultPublisher)publisher).nextBornTimestampUs(bornTimestampUs);
+        }
+
+        return publisher.offer(message);
     }
 
     /** One of several brokers has not been connected since the start. The messages for the others go on. */
@@ -197,10 +211,10 @@ public final class PublishRun
     private void onRejected(final TargetQueues.Broker broker, final long result, final int bodyLength)
     {
         final Publisher publisher = broker.publisher();
-        final ErrorCode code = OfferResults.codeOf(result, publisher.topic());
+        final ErrorCode code = OfferResults.codeOf(result, broker.topic());
         if (Failures.isRefusal(code))
         {
-            refuse(publisher, code, 1);
+            refuse(broker.topic(), code, 1);
         }
         else if (ErrorCode.MESSAGE_TOO_LARGE == code)
         {
@@ -266,16 +280,15 @@ public final class PublishRun
         final ErrorCode code = ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault;
         return new CommandException(code, code.sentence() + " for " +
             TimeUnit.NANOSECONDS.toSeconds(stuckTimeoutNs(publisher)) + " s; " + stored + " messages were stored, " +
-            queues.brokers().stream().mapToInt((broker) -> broker.publisher().inFlight()).sum() + " have no result");
+            results.keySet().stream().mapToInt(Publisher::inFlight).sum() + " have no result");
     }
 
     /** Ends the run, because further messages would be refused, too. */
-    private void refuse(final Publisher publisher, final ErrorCode code, final int count)
+    private void refuse(final PublishedTopic topic, final ErrorCode code, final int count)
     {
         if (!isDenied)
         {
-            terminal.report(
-                Failures.translate(new PerigeeException(code, publisher.topic().explanation(code))), isJson);
+            terminal.report(Failures.translate(new PerigeeException(code, topic.explanation(code))), isJson);
         }
         isDenied = true;
         countFailed(code, count);
@@ -327,7 +340,7 @@ public final class PublishRun
             }
             else if (Failures.isRefusal(code))
             {
-                refuse(broker.publisher(), code, count);
+                refuse(broker.topic(), code, count);
             }
             else
             {

@@ -3,24 +3,26 @@ package io.perigee.server.command.message;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorKind;
 import org.agrona.CloseHelper;
 
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
- * Reads a topic at all its brokers, up to an optional end. A group can commit the messages before the end.
+ * Reads a topic at all its brokers, or several topics in log order. A group can commit the messages that were read.
  */
 public final class TopicReader implements AutoCloseable
 {
-    /** A time that is never reached. */
-    public static final long NEVER = Long.MAX_VALUE;
+    /** A sleep can last this much too long. */
+    private static final long SPIN_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /**
      * A queue of the topic.
@@ -32,25 +34,30 @@ public final class TopicReader implements AutoCloseable
     {
     }
 
+    /** Gets the messages. */
+    public interface Handler
+    {
+        void onMessage(String topic, String broker, RecordView message);
+    }
+
+    private final List<String> topics;
+    /** The only one, except in log order, which has no group and no queue that waits. */
     private final String topic;
-    private final Map<String, Subscriber> subscribers;
+    private final boolean hasEnd;
+    private final Map<String, Subscriber> subscribers = new TreeMap<>();
+    /** The brokers whose subscribers have reached the end. They may lose their sessions afterwards. */
+    private final Set<String> ended = new HashSet<>();
     private final Map<Queue, Long> uncommitted = new HashMap<>();
     /** The offsets at which queues have waited, because they would have skipped messages. */
     private final Map<Queue, Long> waits = new HashMap<>();
-    private long untilMs = NEVER;
-    private Supplier<Map<Queue, Long>> endLookup;
-    private Map<Queue, Long> ends;
-    private boolean endsAfterSnapshots;
-    /** Null for a reader with an end. */
+    /** Null for a reader that gains no brokers. */
     private GainedBrokers gained;
 
-    /**
-     * @param subscribers by broker; closed with the reader.
-     */
-    public TopicReader(final String topic, final Map<String, Subscriber> subscribers)
+    public TopicReader(final List<String> topics, final boolean hasEnd)
     {
-        this.topic = topic;
-        this.subscribers = subscribers;
+        this.topics = topics;
+        this.topic = topics.getFirst();
+        this.hasEnd = hasEnd;
     }
 
     /** Throw if the policy denies the topic. The subscriber outlasts other refusals, such as expired credentials. */
@@ -63,35 +70,26 @@ public final class TopicReader implements AutoCloseable
         }
     }
 
+    /** @param subscriber is closed with the reader. */
+    public void add(final String broker, final Subscriber subscriber)
+    {
+        subscribers.put(broker, subscriber);
+    }
+
+    public Set<String> brokers()
+    {
+        return subscribers.keySet();
+    }
+
+    public Collection<Subscriber> subscribers()
+    {
+        return subscribers.values();
+    }
+
     /** Poll and close these too. They add the subscribers of further brokers. */
     public void follow(final GainedBrokers brokers)
     {
         gained = brokers;
-    }
-
-    /** End before these offsets. */
-    public void endAt(final Map<Queue, Long> offsets)
-    {
-        ends = offsets;
-    }
-
-    /**
-     * End before a time.
-     *
-     * @param lookup of its offsets; called when the time has come.
-     */
-    public void endAt(final long timeMs, final Supplier<Map<Queue, Long>> lookup)
-    {
-        untilMs = timeMs;
-        endLookup = lookup;
-    }
-
-    /** End when each of these queues has had the snapshot of its last values. */
-    public void endAfterSnapshots(final Set<Queue> queues)
-    {
-        ends = new HashMap<>();
-        queues.forEach((queue) -> ends.put(queue, Long.MAX_VALUE));
-        endsAfterSnapshots = true;
     }
 
     void watch(final String pattern)
@@ -104,27 +102,13 @@ public final class TopicReader implements AutoCloseable
         subscribers.values().forEach((subscriber) -> subscriber.unwatch(topic, pattern));
     }
 
-    /** Continue a queue at an offset. */
-    public void seek(final Queue queue, final long offset)
-    {
-        final Subscriber subscriber = subscribers.get(queue.broker());
-        subscriber.seek(subscriber.topicId(topic), queue.queueId(), offset);
-    }
-
     /**
-     * Hand out messages with the name of their broker.
+     * Hand out messages, and return their number.
      *
      * @param limit of the messages of the next broker.
-     * @return number of messages that were read, including those that are left out.
      */
-    public int poll(final BiConsumer<String, RecordView> handler, final IntSupplier limit)
+    public int poll(final Handler handler, final IntSupplier limit)
     {
-        if (null == ends && System.currentTimeMillis() >= untilMs)
-        {
-            ends = endLookup.get();
-            ends.keySet().forEach(this::pullAgain);
-        }
-
         if (null != gained)
         {
             gained.poll();
@@ -133,11 +117,34 @@ public final class TopicReader implements AutoCloseable
         int count = 0;
         for (final Map.Entry<String, Subscriber> entry : subscribers.entrySet())
         {
-            count += entry.getValue().poll(
-                (message) -> onMessage(entry.getKey(), message, handler), limit.getAsInt());
-            checkAllowed(entry.getValue(), topic);
+            final String broker = entry.getKey();
+            final Subscriber subscriber = entry.getValue();
+            count += subscriber.poll((message) ->
+            {
+                handler.onMessage(1 == topics.size() ? topic : subscriber.topic(message.topicId()), broker, message);
+                uncommitted.put(new Queue(broker, message.queueId()), message.queueOffset() + 1);
+            }, limit.getAsInt());
+            checkAllowed(subscriber, topic);
+            if (subscriber.isAtEnd())
+            {
+                ended.add(broker);
+            }
         }
+
         return count;
+    }
+
+    /** The time for which the thread may sleep before a paced message is due; the highest number if none waits. */
+    public long sleepNs()
+    {
+        long sleepNs = Long.MAX_VALUE;
+        for (final Subscriber subscriber : subscribers.values())
+        {
+            final long dueInNs = subscriber.dueInNs();
+            sleepNs = 0 == dueInNs ? sleepNs : Math.min(sleepNs, Math.max(0, dueInNs - SPIN_NS));
+        }
+
+        return sleepNs;
     }
 
     /** In a group, commit the messages that were handed out. Those of a queue that was lost since come again. */
@@ -147,27 +154,34 @@ public final class TopicReader implements AutoCloseable
         uncommitted.clear();
     }
 
-    /** In a group, commit also the messages before the end that a filter has left out. */
+    /** In a group, commit also the messages that a filter has left out. */
     public void commitExamined()
     {
-        // Until the offsets of the end are known, messages after its time may have been dropped.
-        if (null != ends || NEVER == untilMs)
+        for (final Subscriber subscriber : subscribers.values())
         {
-            subscribers.forEach(this::commitExamined);
+            for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
+            {
+                subscriber.commit(queueId, subscriber.nextOffset(subscriber.topicId(topic), queueId));
+            }
         }
+    }
+
+    public boolean hasEnd()
+    {
+        return hasEnd;
     }
 
     /** Whether each queue is at its end, or waits before it. */
     public boolean isAtEnd()
     {
-        return null != ends && ends.keySet().stream().allMatch((queue) -> isAtEnd(queue) || isWaiting(queue));
+        return hasEnd && (ended.size() == subscribers.size() ||
+            !waits.isEmpty() && brokers().stream().allMatch((broker) -> ended.contains(broker) || isStopped(broker)));
     }
 
-    /** Whether a queue waits at missing messages before its end. */
+    /** Whether a queue waits at missing messages. */
     public boolean isWaiting()
     {
-        return waits.keySet().stream()
-            .anyMatch((queue) -> isWaiting(queue) && (null == ends || ends.containsKey(queue) && !isAtEnd(queue)));
+        return waits.keySet().stream().anyMatch(this::isWaiting);
     }
 
     @Override
@@ -189,36 +203,35 @@ public final class TopicReader implements AutoCloseable
         waits.remove(queue);
     }
 
-    /** The queues, once their ends are known. */
-    Set<Queue> queues()
+    /** A broker that is not read before its end; null if there is none. */
+    String stalledBroker()
     {
-        return ends.keySet();
-    }
-
-    boolean isAtEnd(final Queue queue)
-    {
-        final Subscriber subscriber = subscribers.get(queue.broker());
-        if (endsAfterSnapshots)
+        for (final Map.Entry<String, Subscriber> entry : subscribers.entrySet())
         {
-            return subscriber.isSnapshotComplete();
+            if (!entry.getValue().isConnected() && !ended.contains(entry.getKey()))
+            {
+                return entry.getKey();
+            }
         }
 
-        final long nextOffset = nextOffset(queue);
-        // Another member of the group reads the queue if there is no offset.
-        return nextOffset >= ends.get(queue) || nextOffset < 0 && subscriber.isConnected();
+        return null;
     }
 
-    /** Why a broker delivers nothing. */
-    ErrorCode fault(final String broker)
+    Subscriber subscriber(final String broker)
     {
-        final ErrorCode fault = subscribers.get(broker).fault();
-        return ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault;
+        return subscribers.get(broker);
     }
 
-    /** Make room for further messages, if the subscriptions leave that to the application. */
-    void release(final String broker, final RecordView message)
+    private boolean isStopped(final String broker)
     {
-        subscribers.get(broker).returnCredit(message.topicId(), message.queueId(), message.length());
+        final Subscriber subscriber = subscribers.get(broker);
+        boolean isStopped = subscriber.isConnected();
+        for (int queueId = 0; isStopped && queueId < subscriber.queueCount(topic); queueId++)
+        {
+            isStopped = subscriber.isAtEnd(subscriber.topicId(topic), queueId) || isWaiting(new Queue(broker, queueId));
+        }
+
+        return isStopped;
     }
 
     private boolean isWaiting(final Queue queue)
@@ -230,38 +243,5 @@ public final class TopicReader implements AutoCloseable
     {
         final Subscriber subscriber = subscribers.get(queue.broker());
         return subscriber.nextOffset(subscriber.topicId(topic), queue.queueId());
-    }
-
-    /** A waiting pull skips other keys in silence; a new one reports the end of its queue. */
-    private void pullAgain(final Queue queue)
-    {
-        final Subscriber subscriber = subscribers.get(queue.broker());
-        final Subscriber.Position position = subscriber.position(subscriber.topicId(topic), queue.queueId());
-        if (null != position && !isAtEnd(queue))
-        {
-            subscriber.seek(subscriber.topicId(topic), queue.queueId(), position);
-        }
-    }
-
-    private void commitExamined(final String broker, final Subscriber subscriber)
-    {
-        for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
-        {
-            final long endOffset = null == ends ? Long.MAX_VALUE : ends.getOrDefault(new Queue(broker, queueId), -1L);
-            subscriber.commit(queueId, Math.min(endOffset, subscriber.nextOffset(subscriber.topicId(topic), queueId)));
-        }
-    }
-
-    private void onMessage(final String broker, final RecordView message, final BiConsumer<String, RecordView> handler)
-    {
-        final boolean isPastEnd = null == ends ? message.storeTimestampMs() >= untilMs :
-            message.queueOffset() >= ends.getOrDefault(new Queue(broker, message.queueId()), 0L);
-        if (isPastEnd)
-        {
-            return;
-        }
-
-        handler.accept(broker, message);
-        uncommitted.put(new Queue(broker, message.queueId()), message.queueOffset() + 1);
     }
 }

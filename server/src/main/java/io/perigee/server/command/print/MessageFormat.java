@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /**
  * Prints messages by a format such as {@code %k %v\n}. Keys and bodies are printed byte for byte.
  */
-public final class MessageFormat
+public final class MessageFormat implements MessageLayout
 {
     /** A field with its modifier, an escape, or plain text. */
     private static final Pattern PART = Pattern.compile(
@@ -59,7 +59,8 @@ public final class MessageFormat
         }
     }
 
-    void print(final PrintStream out, final String topic, final String broker, final RecordView record)
+    @Override
+    public void print(final PrintStream out, final String topic, final String broker, final RecordView record)
     {
         final Message message = new Message(topic, broker, record);
         parts.forEach((part) -> out.writeBytes(part.apply(message)));

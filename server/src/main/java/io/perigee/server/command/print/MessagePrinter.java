@@ -14,7 +14,7 @@ public final class MessagePrinter
     private final PrintStream out;
     private final String topic;
     private final boolean areBrokersNamed;
-    private final MessageFormat format;
+    private final MessageLayout format;
     private final boolean isJson;
     private long count;
 
@@ -26,7 +26,7 @@ public final class MessagePrinter
         final PrintStream out,
         final String topic,
         final boolean areBrokersNamed,
-        final MessageFormat format,
+        final MessageLayout format,
         final boolean isJson)
     {
         this.out = out;
@@ -34,6 +34,10 @@ public final class MessagePrinter
         this.areBrokersNamed = areBrokersNamed;
         this.format = format;
         this.isJson = isJson;
+        if (null != format)
+        {
+            format.begin(out);
+        }
     }
 
     public void print(final String broker, final RecordView message)

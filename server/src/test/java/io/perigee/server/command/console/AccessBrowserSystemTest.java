@@ -4,6 +4,7 @@ import io.perigee.protocol.access.Principal;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.SecuredServers;
 import io.perigee.server.Servers;
+import io.perigee.server.command.sbe.SbeSchemas;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;

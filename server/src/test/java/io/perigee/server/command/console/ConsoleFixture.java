@@ -16,6 +16,7 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.Servers;
+import io.perigee.server.command.sbe.SbeSchemas;
 import org.agrona.CloseHelper;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -11,6 +11,7 @@ import io.perigee.server.PerigeeServer;
 import io.perigee.server.SecuredFixture;
 import io.perigee.server.SecuredServers;
 import io.perigee.server.Servers;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.transport.tcp.BadCredentials;
 import io.perigee.transport.tls.TestAuthority;

@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import io.perigee.server.command.sbe.SbeSchemas;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,7 @@
 package io.perigee.server.command.console;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.sbe.SbeSchemas;
 import io.perigee.server.terminal.CommandException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

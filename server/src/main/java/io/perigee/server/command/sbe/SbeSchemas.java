@@ -1,8 +1,10 @@
-package io.perigee.server.command.console;
+package io.perigee.server.command.sbe;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
+import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.ValueSink;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.xml.sax.InputSource;
@@ -21,13 +23,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Decodes bodies that start with the SBE message header of a known schema. Safe for arbitrary bodies, and thread-safe.
  */
-final class SbeSchemas
+public final class SbeSchemas
 {
     /** Among the files of one schema: the oldest that is as new as the message, or else the newest. */
     private static final Comparator<Match> BEST_FIRST = Comparator.comparing((Match match) -> null == match.template())
@@ -36,7 +39,7 @@ final class SbeSchemas
 
     private final List<Schema> schemas;
 
-    SbeSchemas(final List<Path> files)
+    public SbeSchemas(final List<Path> files)
     {
         schemas = files.stream().map(SbeSchemas::read).toList();
     }
@@ -47,11 +50,40 @@ final class SbeSchemas
      * @param maxLength of the result, in characters.
      * @return the name of its template with its fields as JSON or an error; null if no schema has its header.
      */
-    Map<String, String> decode(final byte[] body, final int maxLength)
+    public Map<String, String> decode(final byte[] body, final int maxLength)
+    {
+        final Match match = match(body);
+        if (null == match)
+        {
+            return null;
+        }
+
+        try
+        {
+            final JsonText fields = new JsonText();
+            match.read(fields, maxLength);
+            return Map.of("template", match.name(), "fields", fields.toString());
+        }
+        catch (final CommandException ex)
+        {
+            return Map.of("template", match.name(), "error", ex.getMessage());
+        }
+    }
+
+    /** The names of the values of all templates, in the order of the files and of their ids. Some may be repeated. */
+    public Stream<String> fieldNames()
+    {
+        return schemas.stream()
+            .flatMap((file) -> file.schema.messages().stream().sorted(Comparator.comparingInt(Message::id)))
+            .flatMap((template) -> template.fields().stream()).flatMap(SbeReader::names);
+    }
+
+    /** Null if no schema has the header of the body. */
+    public Match match(final byte[] body)
     {
         final DirectBuffer buffer = new UnsafeBuffer(body);
         return schemas.stream().map((schema) -> schema.match(buffer)).filter(Objects::nonNull).min(BEST_FIRST)
-            .map((match) -> match.decode(buffer, maxLength)).orElse(null);
+            .orElse(null);
     }
 
     private static Schema read(final Path file)
@@ -88,7 +120,7 @@ final class SbeSchemas
             try
             {
                 return body.capacity() < header.encodedLength() || schema.id() != header.getSchemaId(body, 0) ? null :
-                    new Match(schema, header.getTemplateId(body, 0), header.getSchemaVersion(body, 0),
+                    new Match(schema, body, header.getTemplateId(body, 0), header.getSchemaVersion(body, 0),
                     header.getBlockLength(body, 0));
             }
             catch (final IllegalStateException ignore)
@@ -99,30 +131,41 @@ final class SbeSchemas
         }
     }
 
-    private record Match(MessageSchema schema, int templateId, int version, int blockLength)
+    /**
+     * A body with its schema.
+     *
+     * @param schema      that fits best.
+     * @param body        with its header.
+     * @param templateId  as in that header.
+     * @param version     as in that header.
+     * @param blockLength as in that header.
+     */
+    public record Match(MessageSchema schema, DirectBuffer body, int templateId, int version, int blockLength)
     {
-        Message template()
+        /** Of the template. */
+        public String name()
         {
-            return schema.getMessage(templateId);
+            return null == template() ? "template " + templateId : template().name();
         }
 
-        Map<String, String> decode(final DirectBuffer body, final int maxLength)
+        /**
+         * Write the fields as one object.
+         *
+         * @throws CommandException if they do not fit the body, or the sink would exceed a number of characters.
+         */
+        public void read(final ValueSink out, final int maxLength)
         {
-            final Message template = template();
-            if (null == template)
+            if (null == template())
             {
-                return Map.of("template", "template " + templateId, "error", "the message of version " + version +
+                throw new CommandException(ErrorCode.CONFIGURATION_INVALID, "the message of version " + version +
                     " has the template " + templateId + ", which the schema of version " + schema.version() + " lacks");
             }
-            try
-            {
-                return Map.of("template", template.name(),
-                    "fields", new SbeReader(schema, body, version, maxLength).read(template.fields(), blockLength));
-            }
-            catch (final CommandException ex)
-            {
-                return Map.of("template", template.name(), "error", ex.getMessage());
-            }
+            new SbeReader(schema, body, version, out, maxLength).read(template().fields(), blockLength);
+        }
+
+        private Message template()
+        {
+            return schema.getMessage(templateId);
         }
     }
 }

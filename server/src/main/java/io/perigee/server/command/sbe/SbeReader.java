@@ -1,8 +1,8 @@
-package io.perigee.server.command.console;
+package io.perigee.server.command.sbe;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.ValueSink;
 import org.agrona.DirectBuffer;
 import uk.co.real_logic.sbe.PrimitiveType;
 import uk.co.real_logic.sbe.PrimitiveValue;
@@ -23,10 +23,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * Writes one SBE message as JSON, with the values of the generated decoders. A value that the message does not have is
- * null. The tool's own on-the-fly decoder reads past the end of a block, and its tokens lack the versions of the
+ * Writes one SBE message to a sink, with the values of the generated decoders. A value that the message does not have
+ * is null. The tool's own on-the-fly decoder reads past the end of a block, and its tokens lack the versions of the
  * members of a composite.
  */
 final class SbeReader
@@ -35,26 +36,48 @@ final class SbeReader
     private final DirectBuffer body;
     private final int version;
     private final int maxLength;
-    private final JsonText json = new JsonText();
+    private final ValueSink out;
     /** The start of the next block, group or variable-length data. */
     private int position;
 
     /** @param version of the message. */
-    SbeReader(final MessageSchema schema, final DirectBuffer body, final int version, final int maxLength)
+    SbeReader(
+        final MessageSchema schema,
+        final DirectBuffer body,
+        final int version,
+        final ValueSink out,
+        final int maxLength)
     {
         this.schema = schema;
         this.body = body;
         this.version = version;
+        this.out = out;
         this.maxLength = maxLength;
     }
 
     /** @throws CommandException if the fields do not fit the body, or the result would be too long. */
-    String read(final List<Field> fields, final int blockLength)
+    void read(final List<Field> fields, final int blockLength)
     {
         position = schema.messageHeader().encodedLength();
         entry("its block", fields, blockLength);
         checkRoom(0);
-        return json.toString();
+    }
+
+    /** The names of the values of a field, down to its groups and arrays, such as {@code price.mantissa}. */
+    static Stream<String> names(final Field field)
+    {
+        return field.isVariableLength() ? Stream.of(field.name()) : names(field.name(), field.type());
+    }
+
+    private static Stream<String> names(final String name, final Type type)
+    {
+        return switch (type)
+        {
+            case final CompositeType composite ->
+                composite.getTypeList().stream().flatMap((member) -> names(name + "." + member.name(), member));
+            case final SetType set -> set.choices().stream().map((choice) -> name + "." + choice.name());
+            case null, default -> Stream.of(name);
+        };
     }
 
     /** The message itself, or an entry of a group. */
@@ -62,17 +85,17 @@ final class SbeReader
     {
         checkRoom(0);
         final Block block = new Block(take(name, blockLength), (int)blockLength);
-        json.beginObject();
+        out.beginObject();
         for (final Field field : fields)
         {
-            json.name(field.name());
+            out.name(field.name());
             if (Presence.CONSTANT == field.presence() && null != field.valueRef())
             {
                 reference(field);
             }
             else if (field.sinceVersion() > version && Presence.CONSTANT != field.presence())
             {
-                json.value(null);
+                out.value(null);
             }
             else if (null == field.type())
             {
@@ -87,7 +110,7 @@ final class SbeReader
                 block.value(field.name(), field.type(), field.computedOffset(), Presence.OPTIONAL == field.presence());
             }
         }
-        json.endObject();
+        out.endObject();
     }
 
     private void group(final Field field)
@@ -96,12 +119,12 @@ final class SbeReader
         final int start = take("the header of the group " + field.name(), header.encodedLength());
         final long count = member(header, "numInGroup", start);
         final long blockLength = member(header, "blockLength", start);
-        json.beginArray();
+        out.beginArray();
         for (long i = 0; Long.compareUnsigned(i, count) < 0; i++)
         {
             entry("entry " + (i + 1) + " of the group " + field.name(), field.groupFields(), blockLength);
         }
-        json.endArray();
+        out.endArray();
     }
 
     private void data(final Field field)
@@ -113,7 +136,7 @@ final class SbeReader
         // No encoding takes more than four bytes for a character.
         checkRoom((int)length / Integer.BYTES);
         final byte[] bytes = bytes(start, (int)length);
-        json.value(null == data.characterEncoding() ? HexFormat.of().formatHex(bytes) : text(data, bytes));
+        out.value(null == data.characterEncoding() ? HexFormat.of().formatHex(bytes) : text(data, bytes));
     }
 
     /** A constant that names a value of an enum. */
@@ -126,7 +149,7 @@ final class SbeReader
         }
         else
         {
-            json.value(names[1]);
+            out.value(names[1]);
         }
     }
 
@@ -134,7 +157,7 @@ final class SbeReader
     {
         if (PrimitiveType.CHAR == type.primitiveType())
         {
-            json.value(untilNul(text(type, value.byteArrayValue(PrimitiveType.CHAR))));
+            out.value(untilNul(text(type, value.byteArrayValue(PrimitiveType.CHAR))));
         }
         else
         {
@@ -146,15 +169,15 @@ final class SbeReader
     {
         if (PrimitiveValue.Representation.LONG == value.representation())
         {
-            json.raw(PrimitiveType.UINT64 == type ? Long.toUnsignedString(value.longValue()) : value.toString());
+            out.raw(PrimitiveType.UINT64 == type ? Long.toUnsignedString(value.longValue()) : value.toString());
         }
         else if (Double.isFinite(value.doubleValue()))
         {
-            json.raw(PrimitiveType.FLOAT == type ? Float.toString((float)value.doubleValue()) : value.toString());
+            out.raw(PrimitiveType.FLOAT == type ? Float.toString((float)value.doubleValue()) : value.toString());
         }
         else
         {
-            json.value(value.toString());
+            out.value(value.toString());
         }
     }
 
@@ -172,7 +195,7 @@ final class SbeReader
 
     private void checkRoom(final int length)
     {
-        if ((long)json.length() + length > maxLength)
+        if ((long)out.length() + length > maxLength)
         {
             throw new CommandException(
                 ErrorCode.LIMIT_REACHED, "the decoded message is longer than " + maxLength + " characters");
@@ -269,18 +292,18 @@ final class SbeReader
             }
             else if (type.sinceVersion() > version)
             {
-                json.value(null);
+                out.value(null);
             }
             else if (type instanceof final CompositeType composite)
             {
-                json.beginObject();
+                out.beginObject();
                 offsets(composite).forEach((member, memberOffset) ->
                 {
-                    json.name(member.name());
+                    out.name(member.name());
                     value(name + "." + member.name(), member, offset + memberOffset,
                         isOptional || Presence.OPTIONAL == member.presence());
                 });
-                json.endObject();
+                out.endObject();
             }
             else if ((long)offset + type.encodedLength() > length)
             {
@@ -288,15 +311,15 @@ final class SbeReader
             }
             else if (type instanceof final EnumType values)
             {
-                json.value(name(values, primitive(values.encodingType(), start + offset)));
+                out.value(name(values, primitive(values.encodingType(), start + offset)));
             }
             else if (type instanceof final SetType set)
             {
                 final long bits = primitive(set.encodingType(), start + offset).longValue();
-                json.beginObject();
+                out.beginObject();
                 set.choices().forEach((choice) ->
-                    json.field(choice.name(), 0 != (bits >>> choice.primitiveValue().longValue() & 1)));
-                json.endObject();
+                    out.field(choice.name(), 0 != (bits >>> choice.primitiveValue().longValue() & 1)));
+                out.endObject();
             }
             else
             {
@@ -311,7 +334,7 @@ final class SbeReader
             {
                 final boolean isNull =
                     isOptional && type.length() > 0 && isNull(primitive(primitive, index), primitive, type.nullValue());
-                json.value(isNull ? null : untilNul(text(type, bytes(index, type.length()))));
+                out.value(isNull ? null : untilNul(text(type, bytes(index, type.length()))));
             }
             else if (1 == type.length())
             {
@@ -319,13 +342,13 @@ final class SbeReader
             }
             else
             {
-                json.beginArray();
+                out.beginArray();
                 for (int i = 0; i < type.length(); i++)
                 {
                     checkRoom(0);
                     element(type, index + i * primitive.size(), isOptional);
                 }
-                json.endArray();
+                out.endArray();
             }
         }
 
@@ -334,7 +357,7 @@ final class SbeReader
             final PrimitiveValue value = primitive(type.primitiveType(), index);
             if (isOptional && isNull(value, type.primitiveType(), type.nullValue()))
             {
-                json.value(null);
+                out.value(null);
             }
             else
             {

@@ -1,4 +1,4 @@
-package io.perigee.server.command.console;
+package io.perigee.server.command.sbe;
 
 import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.Sizes;

@@ -1,0 +1,2 @@
+/** Decodes bodies by the SBE schemas of the user, for the console and for {@code sub}. */
+package io.perigee.server.command.sbe;
