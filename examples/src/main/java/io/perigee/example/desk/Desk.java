@@ -17,8 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Two instances of a feed enter orders, one after the other. Then {@link Risk} reads the log. To see senders, run it
- * with {@code -Dperigee.client.credentials=FILE -Dperigee.client.transport=udp} at a broker with credentials.
+ * Two instances of a feed enter orders, one after the other. Then {@link Risk} reads the log, and a
+ * {@link Trader} buys at a {@link Venue}. To see senders, run it with
+ * {@code -Dperigee.client.credentials=FILE -Dperigee.client.transport=udp} at a broker with credentials.
  */
 public final class Desk
 {
@@ -78,6 +79,7 @@ public final class Desk
                 idle.idle(log.poll(risk, 64));
             }
         }
+        new Trader(client, out).run();
     }
 
     /** Returns the number of the last order, when that is stored. */

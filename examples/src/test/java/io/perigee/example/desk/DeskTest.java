@@ -38,7 +38,9 @@ class DeskTest
             "order 1" + stamp, "order 2" + stamp, "order 3" + stamp,
             "instance 1 is lost: cancelling [order 1, order 2, order 3]",
             "order 4" + stamp, "order 5" + stamp, "order 6" + stamp,
-            "instance 2 is closed: cancelling [order 4, order 5, order 6]"),
+            "instance 2 is closed: cancelling [order 4, order 5, order 6]",
+            "buy order 1 is accepted, the price is 10850", "buy order 1 is filled at 10838",
+            "backtest: fx.EUR.USD 10845", "backtest: fx.EUR.USD 10838"),
             out.toString(StandardCharsets.UTF_8).lines().toList());
     }
 }
