@@ -212,6 +212,18 @@ public final class BrokerLog
         return takeBackCount > 0 || records.stream().anyMatch(Stored::isGone);
     }
 
+    /** Whether retention has removed a part of the log at any time. */
+    public boolean mayHaveRemoved()
+    {
+        return highestStartPosition > 0;
+    }
+
+    /** Whether the clock of a replica has stepped. */
+    public boolean hasClockError()
+    {
+        return clockErrorMs > 0;
+    }
+
     /** The entries of a queue; none if its topic does not exist. */
     public List<Stored> queue(final String name, final int queueId)
     {

@@ -112,6 +112,11 @@ public final class Sends
         return messages.get(id - 1);
     }
 
+    public Sent message(final int id)
+    {
+        return messages.get(id - 1);
+    }
+
     public void onAcknowledged(final Sent sent, final long offset)
     {
         checker.note(() -> "acknowledged " + sent.id);

@@ -101,6 +101,8 @@ public enum Feature
     LISTINGS(Listing::withPublishers),
     BROKER_LISTS((world) -> List.of(new Surveying(world))),
     WARM_UP((world) -> List.of(new WarmingUp(world))),
+    PERIOD((world) -> List.of(new Backtesting(world))),
+    VENUE(VenueServing::group),
     FEED((world) -> List.of(new Feeding(world))),
     PACKING((world) ->
     {
@@ -126,7 +128,7 @@ public enum Feature
     {
         return switch (this)
         {
-            case LATE_STREAM, PROCESS_STREAM, CLASSIC_STREAM, SHARED_STREAM, WARM_UP -> 0.05;
+            case LATE_STREAM, PROCESS_STREAM, CLASSIC_STREAM, SHARED_STREAM, WARM_UP, VENUE -> 0.05;
             default -> 0.14;
         };
     }
