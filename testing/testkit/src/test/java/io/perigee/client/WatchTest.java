@@ -84,6 +84,38 @@ class WatchTest extends ClientFixture implements SubscriptionListener
     }
 
     @Test
+    void shouldContinueTheKeysThatOverlappingStarsHandOver()
+    {
+        send("a.x=1", "a.y=1", "b.x=1", "c.z=1", "d.z=1");
+        subscribe(keys("a.*", "c.*").fromLastValues());
+        expect("a.x=1", "a.y=1", "c.z=1");
+
+        send("a.x=2", "a.x=3", "a.y=2", "c.z=2", "c.z=3", "c.w=1");
+        subscriber.watch(ORDERS, "*.x");
+        subscriber.unwatch(ORDERS, "a.*");
+        subscriber.watch(ORDERS, "*.z");
+        subscriber.unwatch(ORDERS, "c.*");
+        passMs(1_000, () -> subscriber.poll(this::onMessage, 100));
+
+        assertEquals(
+            List.of("a.x=2", "a.x=3", "b.x=1", "c.z=2", "c.z=3", "d.z=1"), messages().stream().sorted().toList());
+        assertTrue(subscriber.isWatching(ORDERS, "*.z"));
+    }
+
+    @Test
+    void shouldEndAReplacedPatternWithTheStarThatReplacedIt()
+    {
+        subscribe(keys("a.x").fromLastValues());
+        expect();
+
+        send("a.x=1");
+        subscriber.watch(ORDERS, "a.*");
+        subscriber.watch(ORDERS, "*.y");
+        subscriber.unwatch(ORDERS, "a.x", "a.*");
+        expect("+*.y");
+    }
+
+    @Test
     void shouldBringNoValuesUnlessTheTopicIsReadFromThem()
     {
         send("a=1");

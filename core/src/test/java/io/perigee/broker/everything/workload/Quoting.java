@@ -86,7 +86,8 @@ final class Quoting extends Sender implements ReplyHandler
     @Override
     void send()
     {
-        final Sent sent = create();
+        // A step with many replies must fit into the shortest segment twice.
+        final Sent sent = create(Long.BYTES);
         final long requestId = requester.request(Messages.outgoing(sent));
         if (requestId > 0)
         {

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class Venue implements Service
 {
-    static final String REQUESTS = "quotes";
+    static final String REQUESTS = "quote-requests";
     static final String PATTERN = "px.*.1*";
 
     private final Map<String, Long> offsets = new TreeMap<>();

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The watch list of a topic. A change counts here at once and gets a number; the broker accepts or refuses it, and each
@@ -26,7 +27,8 @@ import java.util.function.Consumer;
  * <p>
  * The broker sends no last value for a key that an older pattern matches. So a removed pattern stays while a newer one
  * that may share keys with it is incomplete. If no other pattern has all its keys, it is <i>hidden</i>: the client
- * drops the messages that only it matches. Additions wait until it is gone, as their keys could lack such messages.
+ * drops the messages that only it matches. An addition waits until it is gone, as its keys could lack such messages, and
+ * so do the calls after that.
  */
 public final class WatchedKeys
 {
@@ -43,8 +45,8 @@ public final class WatchedKeys
     private final Set<Entry> awaited = new LinkedHashSet<>();
     /** Removed patterns that stay until a newer one has taken their keys over in all queues. */
     private final Set<Entry> replaced = new LinkedHashSet<>();
-    /** The additions that wait for the hidden patterns. */
-    private final Set<KeyPattern> postponed = new LinkedHashSet<>();
+    private final PostponedCalls postponed = new PostponedCalls();
+    private final Predicate<Entry> isStaying = (entry) -> !replaced.contains(entry) && !postponed.has(entry);
     private int hiddenCount;
     /** Of the last changes that have added a pattern with any wildcard, and one with a star. */
     private int wildcardNumber;
@@ -81,16 +83,26 @@ public final class WatchedKeys
     public void watch(final String... texts)
     {
         final Set<KeyPattern> patterns = KeyPatterns.parseAdded(
-            texts, list.size() + postponed.size(), (it) -> null != list.get(it) || postponed.contains(it));
-        if (number > MAX_CHANGES || unsentCount > MAX_UNSENT_PATTERNS)
+            texts, list.size() + postponed.growth(),
+            (it) -> postponed.has(it) ? postponed.adds(it) : null != list.get(it));
+        if (number > MAX_CHANGES || unsentCount + postponed.size() > MAX_UNSENT_PATTERNS)
         {
             throw new PerigeeException(ErrorCode.TOO_MANY_PATTERNS, number > MAX_CHANGES ?
                 "it has had " + MAX_CHANGES + " changes: open a new subscriber" :
                 MAX_UNSENT_PATTERNS + " changed patterns wait to be sent: poll the subscriber");
         }
 
-        patterns.forEach(this::watch);
-        onProgress();
+        for (final KeyPattern pattern : patterns)
+        {
+            if (0 == hiddenCount || isStaying(pattern))
+            {
+                watch(pattern);
+            }
+            else if (!postponed.adds(pattern))
+            {
+                postponed.add(pattern, true);
+            }
+        }
     }
 
     public void unwatch(final String... texts)
@@ -98,13 +110,15 @@ public final class WatchedKeys
         boolean hasWildcard = false;
         for (final KeyPattern pattern : KeyPatterns.parse(texts))
         {
-            final Entry entry = list.get(pattern);
-            postponed.remove(pattern);
-            if (null != entry)
+            awaited.remove(list.get(pattern));
+            if (0 == postponed.size())
             {
-                hasWildcard |= !entry.isExact();
-                awaited.remove(entry);
-                removeUnlessNeeded(entry);
+                hasWildcard |= !pattern.isExact();
+                unwatch(pattern);
+            }
+            else if (isStaying(pattern) || postponed.adds(pattern))
+            {
+                postponed.add(pattern, false);
             }
         }
         if (hasWildcard)
@@ -116,7 +130,7 @@ public final class WatchedKeys
     public boolean isWatching(final String text)
     {
         final Entry entry = null == KeyPattern.defect(text) ? list.get(KeyPattern.parse(text)) : null;
-        return null != entry && !replaced.contains(entry) && isComplete(entry.number);
+        return null != entry && isStaying.test(entry) && isComplete(entry.number);
     }
 
     /** Send the whole list, in place of its changes so far. */
@@ -233,8 +247,8 @@ public final class WatchedKeys
     /** As {@link WatchList#since}. */
     public int since(final RecordView message)
     {
-        final boolean isHidden = hiddenCount > 0 &&
-            !list.anyMatch(message.buffer(), message.keysOffset(), message.keysLength(), (entry) -> !entry.isHidden);
+        final boolean isHidden = hiddenCount > 0 && !postponed.keep(message) &&
+            !list.anyMatch(message.buffer(), message.keysOffset(), message.keysLength(), isStaying);
 
         return isHidden ? WatchList.NEVER : list.since(message.buffer(), message.keysOffset(), message.keysLength());
     }
@@ -276,13 +290,28 @@ public final class WatchedKeys
     private void watch(final KeyPattern pattern)
     {
         final Entry known = list.get(pattern);
-        if (hiddenCount > 0 && (null == known || replaced.contains(known)))
+        final Entry entry = null == known ? add(pattern) : known;
+        replaced.remove(entry);
+        if (!postponed.has(entry))
         {
-            postponed.add(pattern);
-            return;
+            awaited.add(entry);
         }
-        replaced.remove(known);
-        awaited.add(null == known ? add(pattern) : known);
+        onProgress();
+    }
+
+    private void unwatch(final KeyPattern pattern)
+    {
+        final Entry entry = list.get(pattern);
+        if (null != entry)
+        {
+            removeUnlessNeeded(entry);
+        }
+    }
+
+    private boolean isStaying(final KeyPattern pattern)
+    {
+        final Entry entry = list.get(pattern);
+        return null != entry && isStaying.test(entry);
     }
 
     /** Without a star, two patterns share keys only if one covers the other. */
@@ -346,15 +375,14 @@ public final class WatchedKeys
     private void removeReplaced()
     {
         int count = 0;
-        while (count != replaced.size())
+        while (count != replaced.size() || 0 == hiddenCount && postponed.size() > 0)
         {
+            if (count == replaced.size())
+            {
+                postponed.makeNext(this::watch, this::unwatch);
+            }
             count = replaced.size();
             List.copyOf(replaced).forEach(this::removeUnlessNeeded);
-        }
-        if (0 == hiddenCount && !postponed.isEmpty())
-        {
-            postponed.forEach(this::watch);
-            postponed.clear();
         }
     }
 
