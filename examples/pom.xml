@@ -51,6 +51,13 @@
       <artifactId>opentracing-mock</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The command, with the libraries that the test kit leaves out. -->
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-server</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
