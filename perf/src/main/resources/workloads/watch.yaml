@@ -30,6 +30,12 @@ name: watch-prefixes
 description: 100 subscribers with a prefix each
 useCase: prefixes
 ---
+name: watch-stars
+description: 100 subscribers with 10 patterns each that have stars, against a prefix each
+useCase: stars
+figures: [server-cpu]
+against: {target: plain, useCase: prefixes}
+---
 name: match-nothing
 description: 500 further subscribers that match nothing
 useCase: match-nothing

@@ -23,8 +23,8 @@ import java.util.concurrent.Callable;
 final class WatchCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
-        description = "rows to measure: watch, watch-tags, watch-nats, watch-prefixes, match-nothing, " +
-        "match-nothing-shared, match-all, changes (default: all)")
+        description = "rows to measure: watch, watch-tags, watch-nats, watch-prefixes, watch-stars, " +
+        "match-nothing, match-nothing-shared, match-all, changes (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",

@@ -71,6 +71,13 @@ final class Market
         return key(venue * VENUE_KEYS).substring(0, NUMBER_OFFSET - 1) + ">";
     }
 
+    /** Such as {@code *.V00.I0*}, one for each first digit of an instrument. */
+    static String[] starsOf(final int venue)
+    {
+        return IntStream.range(0, 10).mapToObj((digit) -> key(venue * VENUE_KEYS + digit * VENUE_KEYS / 10))
+            .map((key) -> "*" + key.substring(key.indexOf('.'), NUMBER_OFFSET + 1) + "*").toArray(String[]::new);
+    }
+
     /** Pass on a message of a venue's subscriber. That of another venue loses its body, and so counts as changed. */
     static void deliver(
         final int venue, final DirectBuffer buffer, final int offset, final int length, final LoadHandler handler)

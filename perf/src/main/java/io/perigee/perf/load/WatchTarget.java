@@ -65,6 +65,7 @@ final class WatchTarget extends PerigeeTarget
             case KEYS -> venues((venue) -> market().keys(Market.keysOf(venue)), handler);
             case TAGS -> venues((venue) -> market().tags(Market.keysOf(venue)), handler);
             case PREFIXES -> venues((venue) -> market().keys(Market.prefixOf(venue)), handler);
+            case STARS -> venues((venue) -> market().keys(Market.starsOf(venue)), handler);
             case MATCH_ALL -> subscribe(market().keys(Market.ALL), handler);
             case MATCH_NOTHING -> besideIdle(subscribe(market(), handler));
             default -> subscribe(market(), handler);

@@ -149,7 +149,7 @@ public record RunFacts(LoadResult run)
             return String.format(Locale.ROOT, " Each subscription watches %,d of %s; rates count the sent messages.",
                 count("watchedKeys", 0), counted("keys", 0, "key"));
         }
-        return Stream.of(UseCase.KEYS, UseCase.TAGS, UseCase.PREFIXES).map(UseCase::label)
+        return Stream.of(UseCase.KEYS, UseCase.TAGS, UseCase.PREFIXES, UseCase.STARS).map(UseCase::label)
             .anyMatch(text("useCase")::equals) ?
             " The subscription's readers divide the keys, so each message is due at only one of them." : "";
     }

@@ -23,6 +23,8 @@ public enum UseCase
     TAGS,
     /** The same by one prefix each. */
     PREFIXES,
+    /** The same by ten patterns each, which have two stars. */
+    STARS,
     /** One subscriber reads that market without a filter. */
     UNFILTERED,
     /** The same beside many subscribers whose patterns match nothing. */
