@@ -134,8 +134,14 @@ public final class JsonText implements ValueSink
 
     private void quote(final String value)
     {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++)
+        int plain = 0;
+        while (plain < value.length() && isPlain(value.charAt(plain)))
+        {
+            plain++;
+        }
+
+        text.append('"').append(value.substring(0, plain));
+        for (int i = plain; i < value.length(); i++)
         {
             final char c = value.charAt(i);
             switch (c)
@@ -159,5 +165,10 @@ public final class JsonText implements ValueSink
             }
         }
         text.append('"');
+    }
+
+    private static boolean isPlain(final char c)
+    {
+        return c >= ' ' && c <= '~' && '"' != c && '\\' != c;
     }
 }

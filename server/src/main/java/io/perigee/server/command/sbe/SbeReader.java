@@ -6,7 +6,6 @@ import io.perigee.server.terminal.ValueSink;
 import org.agrona.DirectBuffer;
 import uk.co.real_logic.sbe.PrimitiveType;
 import uk.co.real_logic.sbe.PrimitiveValue;
-import uk.co.real_logic.sbe.ir.Encoding;
 import uk.co.real_logic.sbe.otf.Types;
 import uk.co.real_logic.sbe.xml.CompositeType;
 import uk.co.real_logic.sbe.xml.EncodedDataType;
@@ -19,9 +18,7 @@ import uk.co.real_logic.sbe.xml.Type;
 
 import java.nio.charset.Charset;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -33,6 +30,7 @@ import java.util.stream.Stream;
 final class SbeReader
 {
     private final MessageSchema schema;
+    private final SbeLayouts layouts;
     private final DirectBuffer body;
     private final int version;
     private final int maxLength;
@@ -43,12 +41,14 @@ final class SbeReader
     /** @param version of the message. */
     SbeReader(
         final MessageSchema schema,
+        final SbeLayouts layouts,
         final DirectBuffer body,
         final int version,
         final ValueSink out,
         final int maxLength)
     {
         this.schema = schema;
+        this.layouts = layouts;
         this.body = body;
         this.version = version;
         this.out = out;
@@ -131,7 +131,7 @@ final class SbeReader
     {
         final CompositeType type = (CompositeType)field.type();
         final EncodedDataType data = (EncodedDataType)type.getType("varData");
-        final long length = member(type, "length", take("the length of " + field.name(), offsets(type).get(data)));
+        final long length = member(type, "length", take("the length of " + field.name(), layouts.offset(type, data)));
         final int start = take("the data " + field.name(), length);
         // No encoding takes more than four bytes for a character.
         checkRoom((int)length / Integer.BYTES);
@@ -212,7 +212,7 @@ final class SbeReader
     private long member(final CompositeType composite, final String name, final int start)
     {
         final EncodedDataType type = (EncodedDataType)composite.getType(name);
-        return primitive(type.primitiveType(), start + offsets(composite).get(type)).longValue();
+        return primitive(type.primitiveType(), start + layouts.offset(composite, type)).longValue();
     }
 
     private PrimitiveValue primitive(final PrimitiveType type, final int index)
@@ -221,9 +221,7 @@ final class SbeReader
         {
             case FLOAT -> new PrimitiveValue(body.getFloat(index, schema.byteOrder()), type.size());
             case DOUBLE -> new PrimitiveValue(body.getDouble(index, schema.byteOrder()), type.size());
-            default -> new PrimitiveValue(Types.getLong(
-                body, index, new Encoding.Builder().primitiveType(type).byteOrder(schema.byteOrder()).build()),
-                type.size());
+            default -> new PrimitiveValue(Types.getLong(body, index, layouts.encoding(type)), type.size());
         };
     }
 
@@ -257,20 +255,6 @@ final class SbeReader
         return text.indexOf(0) < 0 ? text : text.substring(0, text.indexOf(0));
     }
 
-    /** The members in their order, each with its offset. */
-    private static Map<Type, Integer> offsets(final CompositeType composite)
-    {
-        final Map<Type, Integer> offsets = new LinkedHashMap<>();
-        int offset = 0;
-        for (final Type member : composite.getTypeList())
-        {
-            offset = member.offsetAttribute() < 0 ? offset : member.offsetAttribute();
-            offsets.put(member, offset);
-            offset += member.encodedLength();
-        }
-        return offsets;
-    }
-
     /** The fields of a fixed length in a message or an entry. */
     private final class Block
     {
@@ -297,12 +281,12 @@ final class SbeReader
             else if (type instanceof final CompositeType composite)
             {
                 out.beginObject();
-                offsets(composite).forEach((member, memberOffset) ->
+                for (final SbeLayouts.Member member : layouts.members(composite))
                 {
-                    out.name(member.name());
-                    value(name + "." + member.name(), member, offset + memberOffset,
-                        isOptional || Presence.OPTIONAL == member.presence());
-                });
+                    out.name(member.type().name());
+                    value(name, member.type(), offset + member.offset(),
+                        isOptional || Presence.OPTIONAL == member.type().presence());
+                }
                 out.endObject();
             }
             else if ((long)offset + type.encodedLength() > length)

@@ -102,7 +102,8 @@ public final class SbeSchemas
                 .errorPrintStream(new PrintStream(errors, true, UTF_8)).build();
             final MessageSchema schema = XmlSchemaParser.parse(new InputSource(file.toUri().toString()), options);
 
-            return new Schema(schema, new OtfHeaderDecoder(new IrGenerator().generate(schema).headerStructure()));
+            return new Schema(schema, new SbeLayouts(schema.byteOrder()),
+                new OtfHeaderDecoder(new IrGenerator().generate(schema).headerStructure()));
         }
         catch (final Exception ex)
         {
@@ -112,7 +113,7 @@ public final class SbeSchemas
         }
     }
 
-    private record Schema(MessageSchema schema, OtfHeaderDecoder header)
+    private record Schema(MessageSchema schema, SbeLayouts layouts, OtfHeaderDecoder header)
     {
         /** Null if the body does not start with a header of this schema. */
         Match match(final DirectBuffer body)
@@ -120,7 +121,7 @@ public final class SbeSchemas
             try
             {
                 return body.capacity() < header.encodedLength() || schema.id() != header.getSchemaId(body, 0) ? null :
-                    new Match(schema, body, header.getTemplateId(body, 0), header.getSchemaVersion(body, 0),
+                    new Match(schema, layouts, body, header.getTemplateId(body, 0), header.getSchemaVersion(body, 0),
                     header.getBlockLength(body, 0));
             }
             catch (final IllegalStateException ignore)
@@ -135,12 +136,14 @@ public final class SbeSchemas
      * A body with its schema.
      *
      * @param schema      that fits best.
+     * @param layouts     of that schema.
      * @param body        with its header.
      * @param templateId  as in that header.
      * @param version     as in that header.
      * @param blockLength as in that header.
      */
-    public record Match(MessageSchema schema, DirectBuffer body, int templateId, int version, int blockLength)
+    public record Match(
+        MessageSchema schema, SbeLayouts layouts, DirectBuffer body, int templateId, int version, int blockLength)
     {
         /** Of the template. */
         public String name()
@@ -160,7 +163,7 @@ public final class SbeSchemas
                 throw new CommandException(ErrorCode.CONFIGURATION_INVALID, "the message of version " + version +
                     " has the template " + templateId + ", which the schema of version " + schema.version() + " lacks");
             }
-            new SbeReader(schema, body, version, out, maxLength).read(template().fields(), blockLength);
+            new SbeReader(schema, layouts, body, version, out, maxLength).read(template().fields(), blockLength);
         }
 
         private Message template()
