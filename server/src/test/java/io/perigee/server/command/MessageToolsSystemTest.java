@@ -325,6 +325,18 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldNotLetTheRepliesToACopyReachTheRequester()
+    {
+        run("topics create calls --queues 1");
+        run("topics create calls2 --queues 1");
+        run("{\"body\":\"a\",\"properties\":{\"REPLY_TO_CLIENT\":\"live\",\"CORRELATION_ID\":\"7\"}}", "pub calls --json");
+        run("replay calls --to calls2");
+
+        final String copy = run("sub calls2 --until end -o json");
+        assertTrue(copy.contains("\"REPLY_TO_CLIENT\":\"replay\"") && !copy.contains("live"), copy);
+    }
+
+    @Test
     void shouldReplayTheLastMessagesOfEachQueue()
     {
         List.of("topics create tail --queues 2", "topics create tail2 --queues 1", "pub tail a --queue 0",

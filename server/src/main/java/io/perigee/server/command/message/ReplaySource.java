@@ -1,8 +1,10 @@
 package io.perigee.server.command.message;
 
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.ReplyAddress;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.internal.shared.Pace;
+import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
@@ -23,6 +25,7 @@ public final class ReplaySource implements MessageSource
     }
 
     private final ArrayDeque<Due> due = new ArrayDeque<>();
+    private final ReplyAddress address = new ReplyAddress();
     private final OutgoingMessage message = new OutgoingMessage();
     private final TopicReader reader;
     private final Map<String, TargetQueues> targets;
@@ -61,11 +64,15 @@ public final class ReplaySource implements MessageSource
         bornTimestampUs = keepsBornTimes ? TimeUnit.NANOSECONDS.toMicros(record.bornTimestampNs()) : NOW;
         final UnsafeBuffer key = new UnsafeBuffer(record.buffer(), record.keysOffset(), record.keysLength());
 
-        return message.queueId(targets.get(next.topic()).indexFor(next.broker(), record.queueId(), key))
+        message.queueId(targets.get(next.topic()).indexFor(next.broker(), record.queueId(), key))
             .userFlag(record.userFlag()).tagHash(record.tagHash())
             .keys(record.buffer(), record.keysOffset(), record.keysLength())
             .properties(record.buffer(), record.propertiesOffset(), record.propertiesLength())
             .body(record.buffer(), record.bodyOffset(), record.bodyLength());
+
+        // The requester of the original must not get the replies to a copy.
+        return record.propertiesLength() > 0 && address.readFrom(record) ?
+            message.property(MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT, "replay") : message;
     }
 
     @Override
