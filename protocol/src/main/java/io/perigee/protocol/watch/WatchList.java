@@ -137,7 +137,7 @@ public final class WatchList<P extends WatchedPattern>
         for (int i = table.match(new UnsafeBuffer(pattern.stem()), 0, pattern.stem().length) - 1; i >= 0; i--)
         {
             final P wider = table.matched(i);
-            if (!wider.isExact() && !wider.equals(pattern))
+            if ((wider.isPrefix() || wider.hasStar() && !pattern.isPrefix()) && !wider.equals(pattern))
             {
                 since = Math.min(since, wider.since);
             }

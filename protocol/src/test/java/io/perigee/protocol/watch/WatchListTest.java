@@ -114,7 +114,7 @@ class WatchListTest
     @ParameterizedTest
     @CsvSource({"fx.*.USD, fx.EUR.USD, true", "fx.>, fx.*.USD, true", "*.*, fx.E*, true", "fx.E*, fx.EUR*, true",
         "*.>, fx.*.>, true", "fx.*.USD, fx.EUR.*, false", "fx.*, fx.>, false", "fx.EUR*, fx.*, false",
-        "fx.a.>, fx.*.>, false"})
+        "fx.a.>, fx.*.>, false", "fx.*., fx.EUR.>, false"})
     void shouldCoverOnlyPatternsWithFewerKeys(final String wider, final String narrower, final boolean covers)
     {
         final WatchList<WatchedPattern> list = new WatchList<>();

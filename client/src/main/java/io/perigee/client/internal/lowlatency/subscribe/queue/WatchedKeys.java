@@ -27,8 +27,8 @@ import java.util.function.Predicate;
  * <p>
  * The broker sends no last value for a key that an older pattern matches. So a removed pattern stays while a newer one
  * that may share keys with it is incomplete. If no other pattern has all its keys, it is <i>hidden</i>: the client
- * drops the messages that only it matches. An addition waits until it is gone, as its keys could lack such messages, and
- * so do the calls after that.
+ * drops the messages that only it matches. An addition waits until it is gone, as its keys could lack such messages,
+ * and so do the calls after that.
  */
 public final class WatchedKeys
 {
