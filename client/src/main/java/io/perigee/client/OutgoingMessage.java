@@ -387,6 +387,11 @@ public final class OutgoingMessage
         return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
     }
 
+    boolean hasProperty(final byte[] name)
+    {
+        return PropertiesCodec.NOT_FOUND != PropertiesCodec.find(properties, propertiesOffset, propertiesLength, name);
+    }
+
     private void copyProperties()
     {
         if (null == ownProperties)

@@ -24,15 +24,19 @@ import java.util.Arrays;
  */
 public final class ReplyAddress
 {
-    /** The most bytes of the binary form. The address of a {@link Requester} takes at most 42. */
-    public static final int MAX_LENGTH = 512;
+    /** The most bytes of the binary form. The address of a {@link Requester} takes at most 43. */
+    public static final int MAX_LENGTH = 513;
 
-    private static final int HEADER_LENGTH = 2;
+    private static final int HEADER_LENGTH = 3;
+    private static final int REPLIED_INDEX = 2;
     private static final int MAX_TEXT_LENGTH = 255;
     private static final int USUAL_LENGTH = 48;
 
     private final Text text = new Text();
-    /** The lengths of the requester's tag and of the request's id, and both in ASCII. Without a tag it is not open. */
+    /**
+     * The lengths of the requester's tag and of the request's id, 1 after a reply, and both texts in ASCII. Without a
+     * tag it is not open.
+     */
     private byte[] bytes = new byte[USUAL_LENGTH];
 
     /**
@@ -44,7 +48,7 @@ public final class ReplyAddress
     {
         final int tag = find(request, Replies.REPLY_TO);
         final int id = find(request, Replies.CORRELATION_ID);
-        close();
+        setLengths(0, 0);
         if (PropertiesCodec.NOT_FOUND == tag || PropertiesCodec.NOT_FOUND == id)
         {
             return false;
@@ -105,7 +109,7 @@ public final class ReplyAddress
     {
         final DataInputStream in = new DataInputStream(state);
         setLengths(in.readUnsignedByte(), in.readUnsignedByte());
-        in.readFully(bytes, HEADER_LENGTH, encodedLength() - HEADER_LENGTH);
+        in.readFully(bytes, REPLIED_INDEX, encodedLength() - REPLIED_INDEX);
 
         return this;
     }
@@ -119,7 +123,10 @@ public final class ReplyAddress
             .tag(text.of(HEADER_LENGTH, tagLength()))
             .property(MessageConst.PROPERTY_CORRELATION_ID, text.of(HEADER_LENGTH + tagLength(), idLength()));
 
-        return isLast ? reply : reply.property(Replies.CONTINUES_PROPERTY, "true");
+        // The content may be a reply that is passed on. The last value of a property counts.
+        final boolean isFirst = 0 == bytes[REPLIED_INDEX];
+        return isFirst && isLast && !reply.hasProperty(Replies.PART) ?
+            reply : reply.property(Replies.PART_PROPERTY, Replies.part(isFirst, isLast));
     }
 
     /** As {@link Outputs#reply}, with a message that is overwritten. */
@@ -132,19 +139,20 @@ public final class ReplyAddress
             return false;
         }
         out.send(Replies.TOPIC, Replies.QUEUE_ID, address(reply, content, isLast));
-        if (isLast)
-        {
-            close();
-        }
+        onReplied(isLast);
 
         return true;
     }
 
-    /** The last reply was accepted. */
+    /** A reply was accepted. */
     @Internal
-    public void close()
+    public void onReplied(final boolean isLast)
     {
-        setLengths(0, 0);
+        bytes[REPLIED_INDEX] = 1;
+        if (isLast)
+        {
+            setLengths(0, 0);
+        }
     }
 
     @Override
@@ -172,6 +180,7 @@ public final class ReplyAddress
         }
         bytes[0] = (byte)tagLength;
         bytes[1] = (byte)idLength;
+        bytes[REPLIED_INDEX] = 0;
     }
 
     /** The offset of a property's value, if that is short and in ASCII. */

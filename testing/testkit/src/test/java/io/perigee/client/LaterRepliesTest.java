@@ -4,6 +4,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 import java.io.DataInputStream;
@@ -53,7 +54,7 @@ class LaterRepliesTest implements ReplyHandler
             final List<ReplyAddress> addresses = acknowledge(cluster, client, responder, requester, 3);
             cluster.advance(Duration.ofMinutes(1));
             final ExpandableArrayBuffer state = new ExpandableArrayBuffer();
-            assertTrue(addresses.get(1).encode(state, 5) <= 42);
+            assertTrue(addresses.get(1).encode(state, 5) <= 43);
 
             assertEquals(Responder.ACCEPTED, responder.reply(addresses.get(1), bytes("fill"), 0, 4, true));
             assertEquals(Responder.NOT_A_REQUEST, responder.reply(addresses.get(1), bytes("more"), 0, 4, true));
@@ -77,8 +78,10 @@ class LaterRepliesTest implements ReplyHandler
             Requester requester = client.addRequester("orders", "", LONG))
         {
             final ReplyAddress address = acknowledge(cluster, client, responder, requester, 1).get(0);
+            final DirectBuffer huge = bytes("x".repeat(responder.publisher().maxMessageLengthBytes() + 1));
             for (int i = 10; i < 100; i++)
             {
+                assertEquals(Publisher.MESSAGE_TOO_LARGE, responder.reply(address, huge, 0, huge.capacity(), true));
                 assertEquals(Responder.ACCEPTED, responder.reply(address, bytes("" + i), 0, 2, 99 == i));
             }
             cluster.await(() -> 0 == requester.pending());
@@ -101,6 +104,34 @@ class LaterRepliesTest implements ReplyHandler
             cluster.await(LONG, () -> 0 == requester.pending());
 
             assertEquals(List.of("1 ack", "1 REPLY_MISSED"), outcomes);
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders:1", replicas = 1, seeds = 1)
+    void shouldNoticeAMissingFirstReplyAndEndAtALastOneThatIsPassedOn(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Responder responder = client.addResponder(new Subscription().topic("orders"));
+            Requester requester = client.addRequester("orders", "", LONG))
+        {
+            final OutgoingMessage passedOn =
+                new OutgoingMessage().property("REPLY_PART", "next").body(bytes("fill"), 0, 4);
+            cluster.poll(client, () -> requester.poll(this, 10) + responder.poll((request) ->
+            {
+                final ReplyAddress address = new ReplyAddress();
+                address.readFrom(request);
+                if (0 == request.queueOffset())
+                {
+                    address.onReplied(false);
+                }
+                responder.reply(address, passedOn, true);
+            }, 10));
+            responder.awaitConnected(TIMEOUT);
+            cluster.await(() -> requester.request(0, bytes("a"), 0, 1) > 0);
+            cluster.await(() -> requester.request(0, bytes("a"), 0, 1) > 0);
+            cluster.await(() -> 0 == requester.pending());
+
+            assertEquals(List.of("1 REPLY_MISSED", "2 fill."), outcomes);
         }
     }
 

@@ -270,9 +270,14 @@ public final class DefaultRequester extends PairedPublisher implements Requester
         // The last reply must not hide that an earlier one is missing.
         reportMissed();
         final long id = Replies.requestId(reply);
-        if (MISSING == deadlinesNs.remove(id) && !open.remove(id))
+        final boolean isFirst = MISSING != deadlinesNs.remove(id);
+        if (!isFirst && !open.remove(id))
         {
             droppedReplies++;
+        }
+        else if (isFirst && !Replies.isFirst(reply))
+        {
+            handler.onFailure(id, ErrorCode.REPLY_MISSED);
         }
         else
         {

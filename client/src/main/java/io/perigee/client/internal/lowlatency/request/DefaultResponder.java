@@ -197,9 +197,9 @@ public final class DefaultResponder implements Responder, Sender
         }
 
         final long result = offerOrHold(to.address(addressed, content, isLast));
-        if (result > 0 && isLast)
+        if (result > 0)
         {
-            to.close();
+            to.onReplied(isLast);
         }
 
         return result > 0 ? ACCEPTED : result;
@@ -207,7 +207,8 @@ public final class DefaultResponder implements Responder, Sender
 
     private long offerOrHold(final OutgoingMessage reply)
     {
-        final long result = held.isEmpty() ? publisher.offer(reply) : Publisher.BACK_PRESSURED;
+        final long result = held.isEmpty() ? publisher.offer(reply) :
+            isTooLarge(reply) ? Publisher.MESSAGE_TOO_LARGE : Publisher.BACK_PRESSURED;
         if (isTemporary(result))
         {
             held.add(reply);
@@ -215,6 +216,12 @@ public final class DefaultResponder implements Responder, Sender
         }
 
         return result;
+    }
+
+    private boolean isTooLarge(final OutgoingMessage reply)
+    {
+        return reply.bodyLength() > publisher.maxMessageLengthBytes() || publisher.isConnected() &&
+            reply.keysLength() + reply.propertiesLength() > publisher.maxAttributesLengthBytes();
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * The form of requests and replies. A request has the properties REPLY_TO_CLIENT, CORRELATION_ID and TTL. Its reply is
  * an ordinary message in queue 0 of {@link #TOPIC} at the broker of the request, with the first of them as its tag, and
- * with the second. A reply that is not the last one also has {@link #CONTINUES_PROPERTY}.
+ * with the second. Each of several replies also has {@link #PART_PROPERTY}.
  */
 public final class Replies
 {
@@ -21,13 +21,13 @@ public final class Replies
     /** In a reply of the classic API, this property names the broker of the request. */
     public static final String BROKER_PROPERTY = "__REPLY_BROKER";
 
-    public static final String CONTINUES_PROPERTY = "REPLY_CONTINUES";
+    public static final String PART_PROPERTY = "REPLY_PART";
+    public static final byte[] PART = PART_PROPERTY.getBytes(StandardCharsets.US_ASCII);
     public static final byte[] REPLY_TO =
         MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT.getBytes(StandardCharsets.US_ASCII);
     public static final byte[] CORRELATION_ID =
         MessageConst.PROPERTY_CORRELATION_ID.getBytes(StandardCharsets.US_ASCII);
 
-    private static final byte[] CONTINUES = CONTINUES_PROPERTY.getBytes(StandardCharsets.US_ASCII);
     /** Fewer than those of the largest long. */
     private static final int MAX_DIGITS = 18;
 
@@ -41,10 +41,27 @@ public final class Replies
         return ReplyTags.tag(context.transport().identity(), context.random().nextLong());
     }
 
+    /** The value of {@link #PART_PROPERTY}. */
+    public static String part(final boolean isFirst, final boolean isLast)
+    {
+        if (isFirst)
+        {
+            return isLast ? "only" : "first";
+        }
+
+        return isLast ? "last" : "next";
+    }
+
+    public static boolean isFirst(final RecordView reply)
+    {
+        final int part = partInitial(reply);
+        return 'n' != part && 'l' != part;
+    }
+
     public static boolean isLast(final RecordView reply)
     {
-        return PropertiesCodec.NOT_FOUND ==
-            PropertiesCodec.find(reply.buffer(), reply.propertiesOffset(), reply.propertiesLength(), CONTINUES);
+        final int part = partInitial(reply);
+        return 'f' != part && 'n' != part;
     }
 
     /** The id of the request that a reply names; 0 if it names none. Safe for any message. */
@@ -65,5 +82,14 @@ public final class Replies
             id = id * 10 + digit;
         }
         return id;
+    }
+
+    private static int partInitial(final RecordView reply)
+    {
+        final DirectBuffer buffer = reply.buffer();
+        final int value = PropertiesCodec.find(buffer, reply.propertiesOffset(), reply.propertiesLength(), PART);
+
+        return PropertiesCodec.NOT_FOUND == value || 0 == PropertiesCodec.valueLength(buffer, value) ?
+            0 : buffer.getByte(value);
     }
 }
