@@ -403,6 +403,10 @@ public final class Searcher implements Duty
         }
 
         final long endPosition = dispatch.get();
+        if (endPosition < targetPosition && mayLackAcknowledged(endPosition))
+        {
+            return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
+        }
         if (endPosition >= targetPosition || nowNs - (deadlineNs - MAX_WAIT_NS) >= MAX_DISPATCH_WAIT_NS)
         {
             isLookingUp = true;
@@ -415,6 +419,17 @@ public final class Searcher implements Duty
         }
 
         return false;
+    }
+
+    /**
+     * A queue that is too short would cut a period at an offset. After a start, the visible position is unknown until a
+     * required slave or the master answers.
+     */
+    private boolean mayLackAcknowledged(final long endPosition)
+    {
+        final long visiblePosition = replica.visiblePosition;
+        return SearchRequest.KIND_OFFSET_BOUND == search.kind && search.position > 0 &&
+            (0 == visiblePosition || endPosition < visiblePosition);
     }
 
     private boolean isBoundFound(final long nowNs)

@@ -39,6 +39,7 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     private SimulatedReplica mapped;
     private Subscriber subscriber;
     private boolean isFromEarliest;
+    private boolean isUntilLatest;
     private long readCount;
     private long lastPosition;
 
@@ -79,6 +80,13 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     ReplicaReader fromEarliest()
     {
         isFromEarliest = true;
+        return this;
+    }
+
+    /** End after the stored messages. To be called before the start of a lone reader. */
+    ReplicaReader untilLatest()
+    {
+        isUntilLatest = true;
         return this;
     }
 
@@ -131,6 +139,10 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
                 subscription.sql(KeysFilter.SQL);
                 Stream.of(readOffsets).forEach(BitSet::clear);
             }
+        }
+        if (isUntilLatest)
+        {
+            subscription.untilLatest();
         }
         subscriber = client.addSubscriber(isMember ? subscription.group("group").commitsDelivered(true) : subscription);
     }

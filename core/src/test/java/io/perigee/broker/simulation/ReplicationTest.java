@@ -64,6 +64,25 @@ class ReplicationTest extends ReplicationFixture
     }
 
     @Test
+    void shouldNotEndAPeriodBeforeAcknowledgedMessagesThatARestartHides()
+    {
+        set.requiredSlaves = 1;
+        set.settings = (ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 10 * SECOND_NS);
+        master.close();
+        final SimulatedReplica slave = addSlave();
+        send(10);
+        stop(slave);
+        master.die(false, SECOND_NS / 10);
+        final ReplicaReader reader = set.addReader(false).untilLatest();
+        set.pass(5 * SECOND_NS);
+        assertFalse(reader.subscriber().isAtEnd());
+
+        slave.isHeld = false;
+        set.await(reader.subscriber()::isAtEnd, "the period does not end");
+        assertEquals(10, reader.readCount());
+    }
+
+    @Test
     void shouldWaitForASlaveWhileItsSlowLinkCarriesTheLog()
     {
         set.requiredSlaves = 1;

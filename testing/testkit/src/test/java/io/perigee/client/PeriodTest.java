@@ -194,6 +194,42 @@ class PeriodTest extends SubscriberFixture
     }
 
     @Test
+    void shouldNotEndInAQueueThatAnotherMemberStillHolds()
+    {
+        broker.store(0, "a");
+        broker.store(1, "b");
+        final Subscription period = new Subscription().group("g").topic("orders").untilLatest();
+        try (Subscriber holder = other.addSubscriber(period))
+        {
+            holder.awaitConnected(TIMEOUT);
+            passMs(200, () -> holder.poll(collect, 0));
+            open(period);
+            pollMs(200);
+
+            assertEquals(List.of(), messages);
+            assertFalse(subscriber.isAtEnd());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopIfAQueueIsRemovedBeforeItsEnd(final boolean isRecreated)
+    {
+        open(new Subscription().topic("orders").skipGaps(true).untilOffset(1));
+        if (isRecreated)
+        {
+            broker.admin().deleteTopic("orders");
+            broker.admin().createTopic("orders", 2);
+        }
+        else
+        {
+            broker.admin().forceAlterTopic("orders", 1, 1, 6);
+        }
+
+        assertCode(ErrorCode.PERIOD_INCOMPLETE, () -> pollMs(20_000));
+    }
+
+    @Test
     void shouldEndAfterTheLastValues()
     {
         broker.admin().keepLastValues("prices", 9, 99);
@@ -230,6 +266,9 @@ class PeriodTest extends SubscriberFixture
             assertRead(List.of("0:kept"), both(isInLogOrder).untilLatest());
             shortenRetention();
         }
+        assertCode(ErrorCode.PERIOD_INCOMPLETE,
+            () -> assertRead(List.of(), queue0().group("g").fromTime(first).untilLatest()));
+        assertRead(List.of("0:kept"), queue0().group("h").fromTime(second).untilLatest());
         open(queue0().fromTime(first).listener(new SubscriptionListener()
         {
             @Override

@@ -49,6 +49,16 @@ final class QueueEnds
         }
     }
 
+    /** The broker has described a topic, which may have lost queues. */
+    void onDescribed(final TopicSubscription topic)
+    {
+        if (period.hasEnd() && topic.hasCutQueue())
+        {
+            sessions.stopForGood(ErrorCode.PERIOD_INCOMPLETE,
+                "topic '" + topic.name() + "' or a queue of it was removed before it was read to the end");
+        }
+    }
+
     /** Returns whether the queues may be read. */
     boolean poll(final long nowNs)
     {

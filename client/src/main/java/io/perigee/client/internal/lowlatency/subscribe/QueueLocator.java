@@ -188,8 +188,28 @@ final class QueueLocator
 
     private void search(final QueueSubscription queue, final long timeMs)
     {
-        queue.isLocating(maySearch() &&
-            pending.add(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs)));
+        final int topicId = queue.topic().topicId();
+        queue.isLocating(maySearch() && pending.add(queue, isPeriodFromTime(queue) ?
+            requests.boundAtTime(topicId, queue.queueId(), TimeUnit.MILLISECONDS.toNanos(timeMs)) :
+            requests.offsetByTime(topicId, queue.queueId(), timeMs)));
+    }
+
+    private boolean isPeriodFromTime(final QueueSubscription queue)
+    {
+        return hasEnd && TopicFilter.BY_TIME == queue.startOffset();
+    }
+
+    /** Stop if retention may have removed messages of the period. */
+    private boolean stopsAt(final QueueSubscription queue, final Bound bound)
+    {
+        final boolean isStopped = bound.isCut() && queue.isLocationDue() && !gaps.skips(queue, Gap.RETENTION);
+        if (isStopped)
+        {
+            sessions.stopForGood(ErrorCode.PERIOD_INCOMPLETE,
+                bound.explainCut(queue.topic().name(), queue.topic().filter().startNs()));
+        }
+
+        return isStopped;
     }
 
     private boolean maySearch()
@@ -235,8 +255,11 @@ final class QueueLocator
         }
         else if (null != search)
         {
-            search.queueOffset = answer.queueOffset();
-            search.reading = starts.of(queue.topic()).nextReading();
+            if (!isPeriodFromTime(queue) || !stopsAt(queue, Bound.of(answer)))
+            {
+                search.queueOffset = answer.queueOffset();
+                search.reading = starts.of(queue.topic()).nextReading();
+            }
         }
         else if (TopicFilter.LATEST != queue.startOffset() && awaitsMaster(answer.queueOffset()))
         {
@@ -257,9 +280,8 @@ final class QueueLocator
     {
         final TopicSubscription topic = queue.topic();
         final boolean isCut = bound.isCut() && queue.isLocationDue();
-        if (isCut && hasEnd && !gaps.skips(queue, Gap.RETENTION))
+        if (hasEnd && stopsAt(queue, bound))
         {
-            sessions.stopForGood(ErrorCode.PERIOD_INCOMPLETE, bound.explainCut(topic.name(), topic.filter().startNs()));
             return;
         }
 

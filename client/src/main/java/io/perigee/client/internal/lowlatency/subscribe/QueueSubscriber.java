@@ -315,7 +315,7 @@ public final class QueueSubscriber extends PolledSubscriber
 
     private static boolean isAtEnd(final QueueSubscription queue)
     {
-        return QueueSubscription.State.NOT_OWNED == queue.state() || queue.isAtEnd();
+        return QueueSubscription.State.NOT_OWNED == queue.state() ? !queue.lease().isAssigned() : queue.isAtEnd();
     }
 
     private WatchedKeys changeableKeys(final String topic)

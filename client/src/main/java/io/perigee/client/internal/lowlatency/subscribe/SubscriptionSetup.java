@@ -163,6 +163,7 @@ final class SubscriptionSetup
             final ErrorCode status = topic.onReply(
                 reply, connection.session().handshake().logId(), connection.broker().isMaster(),
                 subscription.listener());
+            ends.onDescribed(topic);
             pauseAfter(status, topic.name());
             if (ErrorCode.ACCESS_DENIED.status() == reply.status() && topics.areAllHidden())
             {

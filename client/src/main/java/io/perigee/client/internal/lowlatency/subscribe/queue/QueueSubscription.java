@@ -270,6 +270,10 @@ public sealed class QueueSubscription extends PullCursor permits LastValueSubscr
     /** The broker does not have the queue any more. Called between two sessions. */
     void end(final ErrorCode code, final SubscriptionListener listener)
     {
+        if (!isAtEnd() && (State.NOT_OWNED != state() || 0 != lease.lastGeneration()))
+        {
+            topic.onQueueCut();
+        }
         listener.onQueueEnded(topic.name(), queueId, code);
         pull.end();
         commit.forget();

@@ -54,6 +54,7 @@ public final class TopicSubscription extends TopicSelection
     private boolean wasMissing;
     /** Whether the topic of these queues is deleted. */
     private boolean isDeleted;
+    private boolean hasCutQueue;
     private boolean wasRecreated;
     /** By the index of a queue: its messages that were not handled when the topic was deleted. */
     private long[] unreadCounts = {};
@@ -268,6 +269,17 @@ public final class TopicSubscription extends TopicSelection
         selectQueues(listener);
 
         return ErrorCode.OK;
+    }
+
+    /** Whether one of its queues was removed before the subscriber had reached an end in it. */
+    public boolean hasCutQueue()
+    {
+        return hasCutQueue;
+    }
+
+    void onQueueCut()
+    {
+        hasCutQueue = true;
     }
 
     /** The broker has another log, in which the id of this topic belongs to another one. */
