@@ -28,6 +28,7 @@ import io.perigee.faultlab.live.DeviceFullCommand;
 import io.perigee.faultlab.live.EnospcCommand;
 import io.perigee.faultlab.live.HostileCommand;
 import io.perigee.faultlab.live.Kill9Command;
+import io.perigee.faultlab.live.PeriodsCommand;
 import io.perigee.faultlab.live.PowerLossCommand;
 import io.perigee.faultlab.live.RecoveryCommand;
 import io.perigee.faultlab.live.UpgradeSpeedCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
         CrashImagesCommand.class,
         DelaysDueCommand.class,
         DelaysWaitingCommand.class,
+        PeriodsCommand.class,
         DeviceFullCommand.class,
         EioCommand.class,
         EnospcCommand.class,
