@@ -41,20 +41,34 @@ class PythonSystemTest
         {
             final String start = Instant.now().toString();
             assertEquals(List.of("fx.EUR.USD 108", "fx.GBP.USD 127"),
-                run(server, "live.py", System.getProperty("java.class.path")));
+                run(server.nameServer(), "live.py", System.getProperty("java.class.path")));
 
             assertLinesMatch(List.of(" +key +template +fields.cents +fields.instrument", "time *",
                 "20.* fx.EUR.USD +Price +108 +EUR.USD", "20.* fx.EUR.JPY +Price +16300 +EUR.JPY",
                 "20.* fx.GBP.USD +Price +127 +GBP.USD"),
-                run(server, "period.py", "python-prices", start, Instant.now().toString(),
+                run(server.nameServer(), "period.py", "python-prices", start, Instant.now().toString(),
                 "src/main/resources/trading.xml", "--perigee", perigee.toString()));
         }
     }
 
-    private List<String> run(final ServerFixture server, final String program, final String... arguments)
+    @Test
+    void shouldKeepLongIntegersExactBesideMissingValues() throws IOException
+    {
+        final Path perigee = Files.writeString(directory.resolve("perigee"), """
+            #!/bin/sh
+            echo '{"storeTimestampNs":2,"fields":{"id":9007199254740993,"legs":[1]}}'
+            echo '{"storeTimestampNs":1,"fields":{"mask":18446744073709551615}}'
+            """);
+        assertTrue(perigee.toFile().setExecutable(true));
+
+        assertLinesMatch(List.of(">> header >>", ".* 18446744073709551615", ".* 9007199254740993 .*"),
+            run("", "period.py", "topic", "earliest", "end", "any.xml", "--perigee", perigee.toString()));
+    }
+
+    private List<String> run(final String nameServer, final String program, final String... arguments)
     {
         final List<String> command = Stream.concat(Stream.of("env", "JAVA_HOME=" + System.getProperty("java.home"),
-            "NAMESRV_ADDR=" + server.nameServer(), "/usr/bin/python3", "python/" + program), Stream.of(arguments))
+            "NAMESRV_ADDR=" + nameServer, "/usr/bin/python3", "python/" + program), Stream.of(arguments))
             .toList();
         try (ChildProcess python = new ChildProcess(
             program, command, directory.resolve(program + ".out"), directory.resolve(program + ".err")))
