@@ -43,7 +43,8 @@ final class LogOrderOptions
         refuseIf(read.topics().stream().distinct().count() < read.topics().size(), "the list names a topic twice");
         refuseIf(null != start && isMatched("--from"), "--from-bookmark does not go with --from");
         refuseIf(null != end && isMatched("--until"), "--until-bookmark does not go with --until");
-        refuseIf(isChosen && isMatched("--group"), "--log-order does not go with --group: use --from-bookmark");
+        refuseIf(isChosen && isMatched("--group"),
+            "--group goes with neither --log-order nor --speed: use --from-bookmark");
         refuseIf(isChosen && isMatched("--watch-stdin"), "--log-order does not go with --watch-stdin: use --key");
     }
 

@@ -329,7 +329,8 @@ class MessageToolsSystemTest
     {
         run("topics create calls --queues 1");
         run("topics create calls2 --queues 1");
-        run("{\"body\":\"a\",\"properties\":{\"REPLY_TO_CLIENT\":\"live\",\"CORRELATION_ID\":\"7\"}}", "pub calls --json");
+        run("{\"body\":\"a\",\"properties\":{\"REPLY_TO_CLIENT\":\"live\",\"CORRELATION_ID\":\"7\"}}",
+            "pub calls --json");
         run("replay calls --to calls2");
 
         final String copy = run("sub calls2 --until end -o json");

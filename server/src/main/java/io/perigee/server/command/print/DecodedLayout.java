@@ -69,8 +69,8 @@ public final class DecodedLayout implements MessageLayout
             try
             {
                 final ValueSink row = beginRow(topic, broker, message, template).name(FIELDS);
-                match.read(row, MAX_LENGTH);
-                out.println(row.field("error", null).field("bodyBase64", null).endObject());
+                final String bytes = match.read(row, MAX_LENGTH) ? null : Base64.getEncoder().encodeToString(body);
+                out.println(row.field("error", null).field("bodyBase64", bytes).endObject());
                 return;
             }
             catch (final CommandException ex)

@@ -37,6 +37,7 @@ final class SbeReader
     private final ValueSink out;
     /** The start of the next block, group or variable-length data. */
     private int position;
+    private boolean hasReplacedBytes;
 
     /** @param version of the message. */
     SbeReader(
@@ -55,12 +56,17 @@ final class SbeReader
         this.maxLength = maxLength;
     }
 
-    /** @throws CommandException if the fields do not fit the body, or the result would be too long. */
-    void read(final List<Field> fields, final int blockLength)
+    /**
+     * @return false if bytes follow the message, or a text has bytes that its encoding lacks.
+     * @throws CommandException if the fields do not fit the body, or the result would be too long.
+     */
+    boolean read(final List<Field> fields, final int blockLength)
     {
         position = schema.messageHeader().encodedLength();
         entry("its block", fields, blockLength);
         checkRoom(0);
+
+        return position == body.capacity() && !hasReplacedBytes;
     }
 
     /** The names of the values of a field, down to its groups and arrays, such as {@code price.mantissa}. */
@@ -136,7 +142,7 @@ final class SbeReader
         // No encoding takes more than four bytes for a character.
         checkRoom((int)length / Integer.BYTES);
         final byte[] bytes = bytes(start, (int)length);
-        out.value(null == data.characterEncoding() ? HexFormat.of().formatHex(bytes) : text(data, bytes));
+        out.value(null == data.characterEncoding() ? HexFormat.of().formatHex(bytes) : checked(text(data, bytes)));
     }
 
     /** A constant that names a value of an enum. */
@@ -241,13 +247,19 @@ final class SbeReader
     {
         try
         {
-            return new String(bytes, Charset.forName(type.characterEncoding()));
+            return new String(bytes, Charset.forName(Objects.requireNonNullElse(type.characterEncoding(), "US-ASCII")));
         }
         catch (final IllegalArgumentException ignore)
         {
             throw new CommandException(ErrorCode.CONFIGURATION_INVALID,
                 "the schema names the character encoding '" + type.characterEncoding() + "', which Java lacks");
         }
+    }
+
+    private String checked(final String text)
+    {
+        hasReplacedBytes |= text.indexOf('\uFFFD') >= 0;
+        return text;
     }
 
     private static String untilNul(final String text)
@@ -314,11 +326,11 @@ final class SbeReader
         private void simple(final EncodedDataType type, final int index, final boolean isOptional)
         {
             final PrimitiveType primitive = type.primitiveType();
-            if (1 == primitive.size() && null != type.characterEncoding())
+            if (PrimitiveType.CHAR == primitive || 1 == primitive.size() && null != type.characterEncoding())
             {
                 final boolean isNull =
                     isOptional && type.length() > 0 && isNull(primitive(primitive, index), primitive, type.nullValue());
-                out.value(isNull ? null : untilNul(text(type, bytes(index, type.length()))));
+                out.value(isNull ? null : checked(untilNul(text(type, bytes(index, type.length())))));
             }
             else if (1 == type.length())
             {

@@ -109,7 +109,7 @@ public final class SbeSchemas
         {
             throw new CommandException(ErrorCode.FILE_UNREADABLE, file + " is no valid SBE schema" +
                 (ex instanceof NullPointerException ? "" : ": " + Failures.firstLine(String.valueOf(ex.getMessage()))),
-                "Name the XML file from which the codecs of your messages are generated.", ex);
+                "Name the XML file from which your codecs are generated, saved in the encoding that it declares.", ex);
         }
     }
 
@@ -154,16 +154,17 @@ public final class SbeSchemas
         /**
          * Write the fields as one object.
          *
+         * @return false if they do not show all bytes of the body.
          * @throws CommandException if they do not fit the body, or the sink would exceed a number of characters.
          */
-        public void read(final ValueSink out, final int maxLength)
+        public boolean read(final ValueSink out, final int maxLength)
         {
             if (null == template())
             {
                 throw new CommandException(ErrorCode.CONFIGURATION_INVALID, "the message of version " + version +
                     " has the template " + templateId + ", which the schema of version " + schema.version() + " lacks");
             }
-            new SbeReader(schema, layouts, body, version, out, maxLength).read(template().fields(), blockLength);
+            return new SbeReader(schema, layouts, body, version, out, maxLength).read(template().fields(), blockLength);
         }
 
         private Message template()

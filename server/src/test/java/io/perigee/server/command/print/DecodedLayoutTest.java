@@ -78,6 +78,17 @@ class DecodedLayoutTest
     }
 
     @Test
+    void shouldAddTheBytesThatTheFieldsDoNotShow() throws IOException
+    {
+        final byte[] latin = order("a");
+        latin[8] = (byte)0xe9;
+
+        assertEquals(List.of(true, false, false),
+            print(false, order("a"), latin, Arrays.copyOf(order("a"), 28)).stream()
+            .map((line) -> line.endsWith("\"bodyBase64\":null}")).toList());
+    }
+
+    @Test
     void shouldKeepItsNamesAndWarnOnceForAnyBytes() throws IOException
     {
         final SplittableRandom random = new SplittableRandom(109);
@@ -91,7 +102,7 @@ class DecodedLayoutTest
         final List<String> lines = print(false, bodies);
         assertEquals(bodies.length, lines.size());
         lines.forEach((line) -> assertTrue(line.matches(".*,\"template\":.*,\"fields\":" +
-            "(\\{.*},\"error\":null,\"bodyBase64\":null|null,\"error\":\".+\",\"bodyBase64\":\".+\")}"), line));
+            "(\\{.*},\"error\":null,\"bodyBase64\":.+|null,\"error\":\".+\",\"bodyBase64\":\".+\")}"), line));
         assertEquals(1, err.toString(UTF_8).lines().count());
     }
 
