@@ -1,7 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;

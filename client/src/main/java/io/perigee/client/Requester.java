@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;

@@ -49,7 +49,7 @@ final class ProductionCode
         "lowlatency.relay.RelayFault", "lowlatency.relay.RelaySetup", "lowlatency.relay.RelayStatus",
         "lowlatency.relay.Reset", "lowlatency.service.ArchiveReplay", "lowlatency.service.Replay",
         "lowlatency.service.ServiceSetup", "shared.BodyCompression", "shared.NameServerAddresses", "shared.NameChecks",
-        "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.reply.Replies",
+        "shared.AccessRefusals", "shared.OfferResults", "shared.TagFilter", "shared.Replies",
         "shared.testing.ClientObserver", "shared.testing.SimulatedProcess", "shared.testing.SimulatorThread",
         "shared.thread.ClientRuntime", "lowlatency.session.SoleBroker", "shared.Gap",
         "lowlatency.admin.KeyMoveCheck", "shared.warmup.PolledTraffic", "shared.warmup.WarmUpTime",
@@ -66,7 +66,7 @@ final class ProductionCode
         "lowlatency.session.Sessions", "lowlatency.subscribe.delivery.QueueRead",
         "lowlatency.subscribe.delivery.QueueReads", "lowlatency.session.SourceCheck", "shared.KeyRoute",
         "shared.Namespace", "lowlatency.admin.GroupStartCalls", "shared.start.StartReading",
-        "shared.TopicFilter", "shared.TopicRoutes", "shared.TransactionSession", "shared.reply.ReplyInbox"))
+        "shared.TopicFilter", "shared.TopicRoutes", "shared.TransactionSession", "shared.ReplyInbox"))
         .as("types of the client for the gateway");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */

@@ -3,7 +3,7 @@ package io.perigee.client.utils;
 import io.perigee.client.TraceParent;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.common.MixAll;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;

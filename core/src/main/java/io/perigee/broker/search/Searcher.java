@@ -17,7 +17,6 @@ import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.MessageCursor;
-import io.perigee.journal.record.RecordTimes;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;

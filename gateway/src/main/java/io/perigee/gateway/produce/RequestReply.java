@@ -2,8 +2,8 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.shared.reply.Replies;
-import io.perigee.client.internal.shared.reply.ReplyInbox;
+import io.perigee.client.internal.shared.Replies;
+import io.perigee.client.internal.shared.ReplyInbox;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;

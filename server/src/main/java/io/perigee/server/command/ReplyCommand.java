@@ -5,7 +5,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Responder;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;

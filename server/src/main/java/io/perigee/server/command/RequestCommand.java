@@ -7,7 +7,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;

@@ -18,7 +18,10 @@ final class SbeLayouts
     private final Map<CompositeType, List<Member>> members = new ConcurrentHashMap<>();
     private final Encoding[] encodings;
 
-    /** @param offset within its composite. */
+    /**
+     * @param type   of the member.
+     * @param offset within its composite.
+     */
     record Member(Type type, int offset)
     {
     }

@@ -12,7 +12,7 @@ import io.perigee.client.impl.CommunicationMode;
 import io.perigee.client.internal.classic.hook.MessageTrace;
 import io.perigee.client.internal.classic.hook.SendHooks;
 import io.perigee.client.internal.shared.Namespace;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.client.internal.shared.thread.ClientRuntime;
 import io.perigee.client.internal.shared.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;

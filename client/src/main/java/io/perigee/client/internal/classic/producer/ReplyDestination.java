@@ -1,7 +1,7 @@
 package io.perigee.client.internal.classic.producer;
 
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.shared.reply.Replies;
+import io.perigee.client.internal.shared.Replies;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageQueue;

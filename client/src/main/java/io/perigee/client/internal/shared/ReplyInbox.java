@@ -1,4 +1,4 @@
-package io.perigee.client.internal.shared.reply;
+package io.perigee.client.internal.shared;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
@@ -7,8 +7,6 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
-import io.perigee.client.internal.shared.AccessRefusals;
-import io.perigee.client.internal.shared.OwnTopicCreation;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,4 +1,4 @@
-package io.perigee.client.internal.shared.reply;
+package io.perigee.client.internal.shared;
 
 import io.perigee.client.ClientContext;
 import io.perigee.common.message.MessageConst;
