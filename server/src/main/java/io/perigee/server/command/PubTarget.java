@@ -28,6 +28,7 @@ final class PubTarget
     private final PerigeeClient perigee;
     private final String topic;
     private final List<BrokerInfo> route;
+    private boolean isIdempotent;
 
     PubTarget(final PerigeeClient perigee, final String topic)
     {
@@ -38,6 +39,13 @@ final class PubTarget
             route = BrokerInfo.onePerName(BrokerAdmins.brokers(admin, topic)).stream()
                 .sorted(Comparator.comparing(BrokerInfo::name)).toList();
         }
+    }
+
+    /** Let no restart of a single broker fail a message either. */
+    PubTarget idempotent()
+    {
+        isIdempotent = true;
+        return this;
     }
 
     TargetQueues anyBroker()
@@ -124,7 +132,7 @@ final class PubTarget
     /** For a Raft group the publisher is idempotent, so that a change of the leader fails no message. */
     private Publisher open(final String name)
     {
-        return route.stream().anyMatch((broker) -> 0 != broker.memberId()) ?
+        return isIdempotent || route.stream().anyMatch((broker) -> 0 != broker.memberId()) ?
             perigee.addIdempotentPublisher(topic, name, 0) : perigee.addPublisher(topic, name, 0);
     }
 }

@@ -98,7 +98,8 @@ final class ReplayCommand implements Callable<Integer>
             for (int i = 0; i < read.topics().size(); i++)
             {
                 bySource.put(read.topics().get(i), byName.computeIfAbsent(targets.get(i % targets.size()),
-                    (name) -> queues.append(new PubTarget(null == other ? perigee : other, name).allBrokers())));
+                    (name) -> queues.append(
+                    new PubTarget(null == other ? perigee : other, name).idempotent().allBrokers())));
             }
 
             final ReplaySource source = new ReplaySource(reader, bySource, keepsBornTimes);

@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -88,6 +90,32 @@ class ProducerRestartSystemTest
             Commands.run("sub", TOPIC, "--until", "end", "--raw", "--nameserver", nameServer.address());
         assertEquals(ExitCode.OK, read.exitCode(), read.err());
         assertEquals(sent, read.lines());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReplayWithoutAGapThroughARestart() throws Exception
+    {
+        startBroker();
+        producer.setNamesrvAddr(nameServer.address());
+        producer.start();
+        producer.createTopic("", TOPIC, 1, 0, null);
+        producer.createTopic("", "copies", 1, 0, null);
+        final List<String> sent = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        for (final String body : sent)
+        {
+            producer.send(new Message(TOPIC, body.getBytes()));
+        }
+
+        final CompletableFuture<Commands.Result> replay = CompletableFuture.supplyAsync(() ->
+            Commands.run("replay", TOPIC, "--to", "copies", "--speed", "0.2x", "--nameserver", nameServer.address()));
+        Commands.run("sub", "copies", "--from", "earliest", "--count", "1", "--nameserver", nameServer.address());
+        broker.close();
+        startBroker();
+
+        assertEquals(ExitCode.OK, replay.get().exitCode(), replay.get().err());
+        assertEquals(sent,
+            Commands.run("sub", "copies", "--until", "end", "--raw", "--nameserver", nameServer.address()).lines());
     }
 
     private void startBroker()
