@@ -385,7 +385,7 @@ public enum ErrorCode
     READ_RIGHT_CHANGED(2117, "the right to read the topic has changed", "Connect again."),
     /** Retention, a restore or a promotion has taken messages between the start and the end of a subscription. */
     PERIOD_INCOMPLETE(2118, "the broker may lack messages of the period",
-        "Start later, or read the period from a backup or an archive. To prevent it, keep the log for longer."),
+        "Start later, or read the period from a backup or an archive. If retention was the cause, keep more log."),
     /** A reader does not skip a damaged message unless its program has asked for that. */
     WAITS_AT_DAMAGE(2120, "a queue waits at a damaged message",
         "Restore the named file from a backup. To give the message up, run 'perigee groups skip'."),

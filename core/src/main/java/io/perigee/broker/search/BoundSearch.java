@@ -92,13 +92,17 @@ final class BoundSearch
         return true;
     }
 
-    /** Write the answer, after the last queue. */
-    void end()
+    /**
+     * Write the answer, after the last queue.
+     *
+     * @param isStale whether this replica may lack messages, so that the end of its queues is not the latest one.
+     */
+    void end(final boolean isStale)
     {
         search.addRow(firstPosition, queueOffset, logStartUs, search.topicId, search.queueId);
         if (SearchRequest.KIND_TIME_BOUND != search.kind)
         {
-            search.ageMs = lacksOffset ? RETRY_MS : 0;
+            search.ageMs = lacksOffset || isStale && Long.MAX_VALUE == search.position ? RETRY_MS : 0;
         }
         else if (!isPast(search))
         {

@@ -22,6 +22,7 @@ import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RecordSearch;
+import io.perigee.protocol.Staleness;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -453,7 +454,7 @@ public final class Searcher implements Duty
             beginIn(bound.queue(), 0);
             return false;
         }
-        bound.end();
+        bound.end(Staleness.NONE != replica.staleness(nowNs));
 
         return answer(ErrorCode.OK);
     }

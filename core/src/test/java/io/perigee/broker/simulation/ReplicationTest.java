@@ -83,6 +83,26 @@ class ReplicationTest extends ReplicationFixture
     }
 
     @Test
+    void shouldNotEndAPeriodAtASlaveThatHasMissedMessages()
+    {
+        final SimulatedReplica slave = addSlave();
+        send(10);
+        set.awaitEqualLogs();
+        stop(slave);
+        send(5);
+        stop(master);
+        slave.isHeld = false;
+        final ReplicaReader reader = set.addReader(false).untilLatest();
+        set.await(() -> 10 == reader.readCount(), "the slave is not read");
+        set.pass(SECOND_NS);
+        assertFalse(reader.subscriber().isAtEnd());
+
+        master.isHeld = false;
+        set.await(reader.subscriber()::isAtEnd, "the period does not end");
+        assertEquals(15, reader.readCount());
+    }
+
+    @Test
     void shouldWaitForASlaveWhileItsSlowLinkCarriesTheLog()
     {
         set.requiredSlaves = 1;

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -230,6 +231,33 @@ class PeriodTest extends SubscriberFixture
     }
 
     @Test
+    void shouldReadAQueueThatIsAddedBeforeTheEnd()
+    {
+        open(new Subscription().topic("prices").untilTime(now().plusMillis(200)));
+        broker.admin().forceAlterTopic("prices", 2, 2, 6);
+        broker.store("prices", message("a").queueId(1));
+        pollToEnd();
+
+        assertEquals(List.of("1:a"), messages);
+    }
+
+    @Test
+    void shouldCloseAMemberThatHasStoppedWithOpenCommits()
+    {
+        broker.store("prices", keyed("a"));
+        open(new Subscription().group("g").topic("prices").topic("orders").untilTime(Instant.MAX));
+        pollMs(100);
+        broker.admin().deleteTopic("orders");
+        assertCode(ErrorCode.PERIOD_INCOMPLETE, () -> passMs(20_000, () ->
+        {
+            subscriber.commit(0, clock.time() % 2);
+            subscriber.poll(collect, 1);
+        }));
+
+        assertDoesNotThrow(subscriber::close);
+    }
+
+    @Test
     void shouldEndAfterTheLastValues()
     {
         broker.admin().keepLastValues("prices", 9, 99);
@@ -328,15 +356,20 @@ class PeriodTest extends SubscriberFixture
     private void assertRead(final List<String> expected, final Subscription period)
     {
         open(period);
+        pollToEnd();
+        pollMs(10);
+        assertEquals(period.isInLogOrder() ? expected : expected.stream().sorted().toList(),
+            period.isInLogOrder() ? messages : messages.stream().sorted().toList());
+    }
+
+    private void pollToEnd()
+    {
         for (int i = 0; i < 500 && !subscriber.isAtEnd(); i++)
         {
             subscriber.poll(collect, 2);
             passMs(1);
         }
         assertTrue(subscriber.isAtEnd(), messages::toString);
-        pollMs(10);
-        assertEquals(period.isInLogOrder() ? expected : expected.stream().sorted().toList(),
-            period.isInLogOrder() ? messages : messages.stream().sorted().toList());
     }
 
     private void open(final Subscription subscription)

@@ -79,6 +79,12 @@ final class BoundSearches
         return 0 == unansweredCount;
     }
 
+    /** Whether each search has had its result. */
+    boolean areDone()
+    {
+        return due.isEmpty() && open.isEmpty() && running.isEmpty();
+    }
+
     void poll(final long timeNs)
     {
         nowNs = timeNs;

@@ -23,6 +23,7 @@ final class QueueEnds
     private final Period period;
     private final Pulls pulls;
     private final BoundSearches searches;
+    private boolean areFound;
 
     QueueEnds(final SessionPair sessions, final Period period, final Pulls pulls)
     {
@@ -36,6 +37,7 @@ final class QueueEnds
     void begin(final long nowNs)
     {
         searches.clear(nowNs);
+        areFound = false;
         for (final QueueSubscription queue : sessions.topics.queues())
         {
             if (period.hasEnd() && queue.topic().readsLastValues())
@@ -63,13 +65,25 @@ final class QueueEnds
     boolean poll(final long nowNs)
     {
         searches.poll(nowNs);
+        if (!areFound && searches.areDone())
+        {
+            areFound = true;
+            Stream.of(sessions.topics.topics()).filter(TopicSubscription::isDescribed).forEach(limited::add);
+        }
+
         return searches.areAnswered();
     }
 
-    /** The queues are read from now on. */
-    void onStarted()
+    /** Whether a queue that a topic gains before {@link #areFound} can have messages of the period. */
+    boolean includeNewQueues()
     {
-        Stream.of(sessions.topics.topics()).filter(TopicSubscription::isDescribed).forEach(limited::add);
+        return Period.End.TIME == period.end();
+    }
+
+    /** Whether this session knows the end of each queue. */
+    boolean areFound()
+    {
+        return areFound;
     }
 
     private void begin(final QueueSubscription queue)
@@ -92,7 +106,8 @@ final class QueueEnds
         else
         {
             searches.add(topic.name(), (out) -> out.boundAtOffset(topic.topicId(), queue.queueId(), queue.endOffset()),
-                (bound) -> Bound.LATEST == queue.endOffset() ? onEnd(queue, bound) : check(queue, bound));
+                (bound) -> Bound.LATEST == queue.endOffset() ?
+                bound.isFinal() && onEnd(queue, bound) : check(queue, bound));
         }
     }
 

@@ -93,7 +93,7 @@ public final class QueueSubscriber extends PolledSubscriber
             }
         }
 
-        return subscription.period().hasEnd() && isConnected();
+        return subscription.period().hasEnd() && isConnected() && sessions.knowsAllQueues();
     }
 
     @Override
@@ -286,7 +286,11 @@ public final class QueueSubscriber extends PolledSubscriber
             final boolean isInterrupted = Thread.interrupted();
             try
             {
-                awaitCommits(new Deadline(context, context.get(CLOSE_TIMEOUT)));
+                // A further poll would throw the same exception again.
+                if (!sessions.isStopped())
+                {
+                    awaitCommits(new Deadline(context, context.get(CLOSE_TIMEOUT)));
+                }
             }
             finally
             {

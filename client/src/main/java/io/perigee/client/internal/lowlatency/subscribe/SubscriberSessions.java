@@ -144,6 +144,11 @@ final class SubscriberSessions extends SessionPair
         return setup.isDone() && delivery.isPulling() && leases.isSettled();
     }
 
+    boolean knowsAllQueues()
+    {
+        return setup.knowsAllQueues();
+    }
+
     @Override
     ErrorCode ownFault()
     {

@@ -57,6 +57,7 @@ final class SubscriptionSetup
     private final long checkIntervalNs;
     private Step step = Step.DESCRIBE;
     private int uncheckedCount;
+    private boolean hasBegunLastCheck;
     private long pollTimeNs;
     private long pauseEndNs;
     private long nextCheckNs;
@@ -88,6 +89,7 @@ final class SubscriptionSetup
     {
         transition(Step.DESCRIBE);
         uncheckedCount = 0;
+        hasBegunLastCheck = false;
         starts.onSessionOpen();
         locator.onSessionOpen(nowNs);
         minOffsets.onSessionOpen();
@@ -110,6 +112,13 @@ final class SubscriptionSetup
     void checkSoon()
     {
         nextCheckNs = pollTimeNs;
+    }
+
+    /** Whether no further queue can have messages of the period. After an end at a time the topics are checked. */
+    boolean knowsAllQueues()
+    {
+        return !ends.includeNewQueues() ||
+            hasBegunLastCheck && 0 == uncheckedCount && 0 == sessions.unansweredDescriptions();
     }
 
     QueueLocator locator()
@@ -196,8 +205,10 @@ final class SubscriptionSetup
     private void checkTopics()
     {
         final TopicSubscription[] all = topics.topics();
-        if (0 == uncheckedCount && pollTimeNs - nextCheckNs >= 0)
+        final boolean isLastDue = ends.includeNewQueues() && ends.areFound() && !hasBegunLastCheck;
+        if (0 == uncheckedCount && (isLastDue || pollTimeNs - nextCheckNs >= 0))
         {
+            hasBegunLastCheck |= isLastDue;
             nextCheckNs = pollTimeNs + checkIntervalNs;
             uncheckedCount = all.length;
         }
@@ -303,7 +314,6 @@ final class SubscriptionSetup
     {
         if (locator.poll(pollTimeNs) && ends.poll(pollTimeNs))
         {
-            ends.onStarted();
             transition(Step.DONE);
         }
     }
