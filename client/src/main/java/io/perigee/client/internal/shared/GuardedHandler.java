@@ -33,6 +33,18 @@ public final class GuardedHandler implements MessageHandler
         return this;
     }
 
+    /** Run an action directly before the next call of the handler, unless another handler is wrapped first. */
+    public void precede(final Runnable action)
+    {
+        final MessageHandler next = handler;
+        handler = (message) ->
+        {
+            handler = next;
+            action.run();
+            next.onMessage(message);
+        };
+    }
+
     @Override
     public void onMessage(final RecordView message)
     {

@@ -85,6 +85,18 @@ public final class Pace
             return true;
         }
 
+        public boolean isStarted()
+        {
+            return isStarted;
+        }
+
+        /** The first message has reached the handler. In a new JVM its way there takes longer than many a pause. */
+        public void startNow()
+        {
+            nowNs = clock.nanoTime();
+            startNs = nowNs;
+        }
+
         /** As {@link io.perigee.client.Subscriber#dueInNs()}. */
         public long dueInNs()
         {

@@ -102,6 +102,15 @@ public final class HandlerInvoker
         isStopped = true;
     }
 
+    /** As {@link GuardedHandler#precede}. */
+    void precede(final Runnable action)
+    {
+        if (handler instanceof final GuardedHandler guarded)
+        {
+            guarded.precede(action);
+        }
+    }
+
     boolean isStopped()
     {
         return isStopped;

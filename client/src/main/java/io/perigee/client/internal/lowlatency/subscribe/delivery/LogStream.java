@@ -421,7 +421,19 @@ public final class LogStream extends PullStream<PullCursor>
     /** A poll that takes no messages must not start the pace. */
     private boolean isDue(final RecordView message)
     {
-        return null == pace || !invoker.isAtLimit() && pace.tryPass(message.storeTimestampNs());
+        if (null == pace)
+        {
+            return true;
+        }
+
+        final boolean isFirst = !pace.isStarted();
+        final boolean isDue = !invoker.isAtLimit() && pace.tryPass(message.storeTimestampNs());
+        if (isDue && isFirst)
+        {
+            invoker.precede(pace::startNow);
+        }
+
+        return isDue;
     }
 
     private void end()
