@@ -86,7 +86,7 @@ final class Quoting extends Sender implements ReplyHandler
     @Override
     void send()
     {
-        // A step with many replies must fit into the shortest segment twice.
+        // Short replies rarely fill a step.
         final Sent sent = create(Long.BYTES);
         final long requestId = requester.request(Messages.outgoing(sent));
         if (requestId > 0)

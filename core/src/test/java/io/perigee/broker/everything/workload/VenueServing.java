@@ -133,6 +133,8 @@ final class VenueServing extends Workload
         {
             case TOPIC_DELETED, TOPIC_NOT_FOUND, BOOKMARK_OF_OTHER_LOG ->
                 checker.mayLoseQueues() || log.takeBackCount > 0;
+            // A step with many replies does not fit twice into the shortest segment.
+            case MESSAGE_TOO_LARGE -> world.cluster.swarm.segmentLength() < 16 * 1024;
             case LOG_DAMAGED -> isDamaged;
             case BOOKMARK_EXPIRED, SNAPSHOT_MISSING -> log.mayHaveRemoved() || isDamaged || log.takeBackCount > 0;
             default -> false;
