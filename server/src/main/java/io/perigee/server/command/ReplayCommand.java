@@ -93,13 +93,13 @@ final class ReplayCommand implements Callable<Integer>
             TopicReader reader = read.open(terminal, perigee, logOrder, (it) -> it.pace(() -> pace));
             TargetQueues queues = new TargetQueues(false))
         {
+            final PerigeeClient writing = null == other ? perigee : other;
             final Map<String, TargetQueues> byName = new HashMap<>();
             final Map<String, TargetQueues> bySource = new HashMap<>();
             for (int i = 0; i < read.topics().size(); i++)
             {
                 bySource.put(read.topics().get(i), byName.computeIfAbsent(targets.get(i % targets.size()),
-                    (name) -> queues.append(
-                    new PubTarget(null == other ? perigee : other, name).idempotent().allBrokers())));
+                    (name) -> queues.append(new PubTarget(writing, name).idempotent().allBrokers())));
             }
 
             final ReplaySource source = new ReplaySource(reader, bySource, keepsBornTimes);
