@@ -317,7 +317,7 @@ final class Startup implements AutoCloseable
         return Call.done(result.ifDenied(session.connection().needs(Right.READ, topic)).about(topic));
     }
 
-    /** No instance has applied the last values yet, so a log that has changed meanwhile only needs new ones. */
+    /** No instance has applied the last values yet. If the log has changed, it is enough to read them again. */
     private int foundOrRepeat(final long nowNs)
     {
         try
